@@ -1,6 +1,6 @@
-// Nodes that send each other heartbeats, and say of each other not "dead" or "alive" but how
-// suspicious its silence is (arrivals.hpp). Above `threshold` it is a suspect, until it is heard
-// again. Nothing is written down.
+// The phi accrual failure detector. Nodes exchange heartbeats, and compute a suspicion level for
+// each peer instead of a binary verdict (arrivals.hpp). A peer above `threshold` is suspected until
+// its next heartbeat arrives. Nothing is persisted.
 //
 // Source: Hayashibara, Defago, Yared, Katayama, "The phi Accrual Failure Detector" (2004).
 #include <string>
@@ -54,7 +54,7 @@ constexpr TimerId beat = 1;
 
 }  // namespace
 
-// accrual for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =

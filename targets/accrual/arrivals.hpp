@@ -1,11 +1,11 @@
-// How suspicious a silence is, as rules without I/O. From the last gaps between heartbeats come
-// their mean and deviation; phi is the negative decimal logarithm of the chance that a normally
-// distributed gap is longer than the silence so far. So 1 is wrong once in ten times, and 8 once
-// in a hundred million.
+// The suspicion level of the phi accrual failure detector, without I/O. A sampling window holds the
+// latest inter-arrival times of heartbeats. Phi is -log10 of the probability that a normally
+// distributed gap, with the window's mean and deviation, exceeds the silence so far. So suspecting
+// a node at phi = 1 is wrong once in ten times, and at 8 once in a hundred million.
 //
 // The tail is the logistic approximation of Bowling et al. (2009), as in Akka, without the term
-// that vanishes in a long silence: phi is too low by 0.3 at most. It takes no function whose last
-// digit differs between machines. Cost: linear in the window.
+// that vanishes in a long silence, so phi is too low by at most 0.3. It calls no function whose
+// last digit differs between machines. Cost: linear in the window.
 #pragma once
 
 #include <algorithm>
@@ -18,14 +18,16 @@ namespace faultrig::accrual {
 // All times are milliseconds.
 class Arrivals {
  public:
-  // Until there are gaps, the expected one stands for them.
+  // The window starts with `expected_gap` as its only sample.
   explicit Arrivals(std::int64_t expected_gap) : gaps_{expected_gap} {}
 
+  // Adds an inter-arrival time, and drops the oldest if there are more than `window`.
   void learn(std::int64_t gap, std::size_t window) {
     gaps_.push_back(gap);
     if (gaps_.size() > window) gaps_.pop_front();
   }
 
+  // Returns phi, from 0 to 1000, when the last heartbeat arrived `silence` ago.
   double phi(std::int64_t silence, double min_deviation) const {
     const auto count = static_cast<double>(gaps_.size());
     double mean = 0, variance = 0;

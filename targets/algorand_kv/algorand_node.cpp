@@ -1,10 +1,10 @@
-// A key-value store on the agreement of Algorand: nodes with a fifth of the coins may lie. There is
-// no fixed leader and no fixed quorum: each step has a committee that is drawn by lot.
+// A key-value store on Algorand Agreement. Nodes with a fifth of the stake may be Byzantine. There
+// is no fixed leader or quorum: sortition selects a committee for each step.
 //
-// In each period all propose, and the lowest lot leads. After 2 lambda a node soft-votes that
-// proposal. A quorum of soft votes lets it cert-vote, and a quorum of those decides. After 4 lambda
-// it next-votes what the next period is to begin with: the block that may have been decided, or
-// none. A node that does not get on repeats its votes and the quorums that it knows.
+// In each period all nodes propose, and the lowest credential leads. After 2 lambda a node
+// soft-votes that proposal. A quorum of soft-votes lets it cert-vote, and a quorum of cert-votes
+// decides. After 4 lambda it next-votes the starting value of the next period: the block that may
+// have been certified, or none. A stalled node resends its votes and the quorums that it knows.
 //
 // Source: Chen, Gorbunov, Micali, Vlachos, "Algorand Agreement: Super Fast and Partition Resilient
 // Byzantine Agreement" (2018), section 3.
@@ -30,13 +30,12 @@
 
 namespace faultrig::algorand_kv {
 
-// Committees that are drawn by lot. Every step has its own: each coin of a node wins a seat with
-// the chance of a quarter. A hash stands for the verifiable random function, so anybody can check
-// what a node claims, but here anybody could also know it beforehand.
+// Cryptographic sortition. In every step, each of a node's coins wins a committee seat with
+// probability 1/4. A hash stands in for the verifiable random function, so any node can verify a
+// claim, but could also predict it.
 //
 // Source: Gilad, Hemo, Micali, Vlachos, Zeldovich, "Algorand: Scaling Byzantine Agreements for
 // Cryptocurrencies" (2017), section 5. Cost: two draws for 64 coins.
-
 struct Lots {
   std::int64_t seed = 0;   // the hash of the block before
   std::int64_t coins = 0;  // of each node
@@ -138,7 +137,7 @@ constexpr std::int64_t few_coins = 2;
 
 }  // namespace
 
-// algorand_kv for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =

@@ -1,13 +1,13 @@
-// One member of a bank whose accounts are spread over its nodes: coordinator of the transactions
-// that its clients ask for, and participant in those that touch its accounts. One method a message;
-// the methods live in files by phase.
+// One node of a bank whose accounts are partitioned across the nodes. It coordinates its clients'
+// transactions, and participates in those that touch its accounts. Each message has one handler,
+// and each phase of the protocol has one source file.
 //
 // Source: two-phase commit with presumed abort and cooperative termination (Bernstein, Hadzilacos
 // and Goodman, "Concurrency Control and Recovery in Database Systems", 1987, chapter 7; Mohan,
 // Lindsay and Obermarck 1986), strict two-phase locking with wait-die. Membership is fixed.
 //
-// Persist before promise: a vote, a decision, an acknowledgement is held until the disk has its
-// record; see persistence.cpp.
+// A vote, decision or acknowledgement is not sent until its log record is durable; see
+// persistence.cpp.
 #pragma once
 
 #include <algorithm>
@@ -31,13 +31,13 @@
 
 namespace faultrig::bank_2pc {
 
-// The locks of one participant: shared or exclusive on accounts, a transaction's all at once.
+// The lock table of one participant. Locks on accounts are shared or exclusive, and a transaction
+// takes all of its locks at once.
 //
-// Wait-die keeps it free of deadlocks, also across participants: a transaction waits only for
-// younger ones, and dies where an older one is in its way; so nobody waits in a cycle. A newcomer
-// also dies for an older one that waits, or a stream of readers would starve a writer. Source:
-// Rosenkrantz, Stearns and Lewis 1978. Cost: linear in the transactions that hold or wait, times
-// the accounts they name; a handful of each.
+// Wait-die prevents deadlocks, even across participants: a transaction waits only for younger ones,
+// and dies (aborts) if it conflicts with an older one. It also dies if it conflicts with an older
+// waiter, or a stream of readers would starve a writer. Source: Rosenkrantz, Stearns and Lewis
+// 1978. Cost: linear in the holders and waiters times their accounts; there are only a few of each.
 
 enum class LockMode : std::uint8_t { shared, exclusive };
 enum class LockResult : std::uint8_t { granted, waits, dies };
@@ -52,7 +52,7 @@ struct LockRequest {
 
 class LockTable {
  public:
-  // A transaction asks once, and again only when it has released.
+  // Grants, queues or rejects the request. A transaction must release before it acquires again.
   LockResult acquire(LockRequest request) {
     const bool is_behind = std::ranges::any_of(waiting_, [&](const LockRequest& waiter) {
       return waiter.age <= request.age && is_in_the_way(request, waiter);
@@ -66,25 +66,26 @@ class LockTable {
     }
     return result;
   }
-  // Holds, whoever else does: what a restarted participant finds prepared.
+  // Grants the locks without checking for conflicts. Recovery uses this for prepared transactions.
   void hold(LockRequest request) { holding_.push_back(std::move(request)); }
 
-  // Gives up what the transaction holds or waits for; false when that is nothing.
+  // Removes the transaction as a holder or waiter. Returns false if it was neither.
   bool release(const TxId& tx) {
     const auto is_it = [&](const LockRequest& request) { return request.tx == tx; };
     return std::erase_if(waiting_, is_it) + std::erase_if(holding_, is_it) > 0;
   }
 
+  // How a transaction's wait ended.
   struct Turn {
     TxId tx;
-    bool granted = false;  // else it died
+    bool granted = false;  // false: it died
   };
-  // The transactions that no longer wait, the oldest first. To be asked after every lock that was
-  // granted, for it may stand in the way of a younger one that waits for another, and after every
-  // release.
+  // Grants or kills every waiter that need not wait any longer, and returns them, oldest first.
+  // Call it after every release and after every grant, since a new holder may kill a younger
+  // waiter.
   std::vector<Turn> turns() {
     std::vector<Turn> turns;
-    // By age: who is granted now may be the death of a younger one.
+    // Oldest first, because granting one waiter may kill a younger one.
     for (auto waiter = waiting_.begin(); waiter != waiting_.end();) {
       const LockResult result = look(*waiter);
       if (result == LockResult::waits) {
@@ -106,7 +107,7 @@ class LockTable {
     if (a.mode == LockMode::shared && b.mode == LockMode::shared) return false;
     return std::ranges::any_of(a.accounts, [&](Account account) { return b.has(account); });
   }
-  // What the holders in the way of the request mean for it.
+  // Applies the wait-die rule to the request and the current holders.
   LockResult look(const LockRequest& request) const {
     LockResult result = LockResult::granted;
     for (const LockRequest& holder : holding_) {
@@ -121,37 +122,37 @@ class LockTable {
   std::vector<LockRequest> waiting_;  // the oldest first
 };
 
-inline constexpr TimerId tick_timer = 1;   // looks for what is late
-inline constexpr TimerId retry_timer = 2;  // of transactions that lost a lock
+inline constexpr TimerId tick_timer = 1;   // checks deadlines and resends messages
+inline constexpr TimerId retry_timer = 2;  // retries transactions that died in a lock conflict
 
-// What a step did to a transaction, for invariants: seen from outside, as the trace is. What is a
-// promise is told when its record is durable and others hear of it, never earlier.
+// A protocol event of one transaction, exposed to the invariants and written to the trace. An event
+// that other nodes rely on is reported only when its record is durable and its message is sent.
 struct Deed {
   enum class Kind : std::uint8_t {
-    voted_yes,        // the vote leaves
-    decided_commit,   // the coordinator's decision is announced
-    decided_abort,    // the coordinator's
-    presumed_abort,   // the coordinator knows nothing and says abort
+    voted_yes,        // a participant sent its yes vote
+    decided_commit,   // the coordinator announced the commit
+    decided_abort,    // the coordinator aborted
+    presumed_abort,   // the coordinator has no record, and answers abort
     ended,            // all have acknowledged the commit, and the coordinator forgets it
-    committed,        // a participant carried it out; a crash may forget that: then it is in doubt
-    aborted,          // a participant that had voted yes; likewise
-    refused,          // a participant that had not voted never will, and others hear of it
+    committed,        // a participant committed; after a crash it may be in doubt again
+    aborted,          // a participant that had voted yes aborted; it too may be in doubt again
+    refused,          // a participant that had not voted aborted unilaterally, and announced it
     committed_again,  // executed a second time
   };
   Kind kind = Kind::voted_yes;
   TxId tx;
-  std::vector<Place> participants = {};  // of voted_yes and decided_commit
-  // For voted_yes, the request of the prepare. For decided_commit, name_of the request where a
-  // client waits.
+  std::vector<Place> participants = {};  // set for voted_yes and decided_commit
+  // The id of the client's request. For voted_yes it comes from the Prepare. For decided_commit it
+  // comes from `name_of`, and is empty if no client is waiting.
   std::string request = {};
 };
-// The trace line of each, and what it says of the transaction, by which rules judge it
-// (target.toml).
+// The trace event for one `Deed::Kind`, with the fields that the rules in target.toml check. Empty
+// and zero fields are left out of the trace.
 struct DeedLine {
   std::string_view event;
-  std::string_view outcome = {};  // that somebody relies on, from then on
-  std::string_view answer = {};   // to the coordinator
-  std::int64_t times = 0;         // that it was executed here
+  std::string_view outcome = {};  // the outcome that others rely on from then on
+  std::string_view answer = {};   // the participant's vote
+  std::int64_t times = 0;         // how often the transaction has been executed on this node
 };
 inline constexpr std::array<DeedLine, 9> deed_lines = {{{"txn.vote", "", "yes"},
                                                         {"txn.decide_commit", "commit"},
@@ -163,7 +164,7 @@ inline constexpr std::array<DeedLine, 9> deed_lines = {{{"txn.vote", "", "yes"},
                                                         {"txn.refuse", "abort", "no"},
                                                         {"txn.commit_again", "", "", 2}}};
 
-// What names a client's request that does not name itself: "c1#4".
+// Returns the id for a request that has no `request_id`, such as "c1#4".
 inline std::string name_of(const std::string& client, std::int64_t msg_id) {
   return client + '#' + std::to_string(msg_id);
 }
@@ -182,67 +183,70 @@ class BankNode final : public Node {
   const NodeName& name() const { return nodes_[self_]; }
   const Ledger& ledger() const { return ledger_; }
   const LockTable& locks() const { return locks_; }
-  // The deeds of the last step, in order.
+  // Returns the protocol events of the last step, in order.
   const std::vector<Deed>& deeds() const { return deeds_; }
   bool has_just_started() const { return has_just_started_; }
-  // How long it has been in doubt about a transaction that it has prepared, in this life.
+  // Returns how long a prepared transaction has been in doubt, at most since the last restart.
   NodeTime in_doubt_for(const TxId& tx) const { return now_ - doubts_.at(tx).since; }
-  // Whether its locks are those of a read that is under way.
+  // Returns whether `tx` is a read that holds shared locks here.
   bool has_grant(const TxId& tx) const { return grants_.contains(tx); }
 
  private:
-  // What a client asked for, over all attempts to do it.
+  // A client's request, with the state that is kept across retries.
   struct Task {
     Message asked;
-    std::string request;        // what names it
-    std::vector<Write> writes;  // none: a read of all balances
+    std::string request;        // the request's id, used to detect duplicates
+    std::vector<Write> writes;  // empty for a read of all balances
     NodeTime deadline{0};
     std::int64_t tries_left = 0;
     Age age = {};
-    bool may_be_done = false;  // under another number: then a failure is not certain
+    bool may_be_done = false;  // it may run under another TxId, so a failure is indefinite
   };
-  // A read has the last two stages: it collects values, then confirmations.
+  // A write goes through the first three stages. A read has the last two: it collects values, then
+  // confirmations.
   enum class Stage : std::uint8_t { voting, deciding, committed, locking, confirming };
   // One transaction of this coordinator.
   struct Attempt {
     Task task;
     std::vector<Place> participants;  // ascending
-    std::set<Place> missing;          // whose answer is awaited in this stage
+    std::set<Place> missing;          // participants that have not replied in this stage
     Stage stage = Stage::voting;
     NodeTime resend_at{0};
-    std::map<Place, std::int64_t> grants = {};  // of a read, as are the balances
-    std::map<Account, Money> balances = {};
+    std::map<Place, std::int64_t> grants = {};  // reads only: each participant's grant number
+    std::map<Account, Money> balances = {};     // reads only: the balances received so far
   };
-  // As a participant: what is prepared, beyond what the ledger has.
+  // A participant's volatile state for a transaction that is in doubt (prepared but not decided).
   struct Doubt {
     NodeTime since{0};
-    NodeTime ask_at{0};
+    NodeTime ask_at{0};  // when to ask for the decision next
     std::int64_t asks = 0;
-    std::uint64_t record = 0;  // the position of the promise
+    std::uint64_t record = 0;  // the log position of the prepare record
   };
-  struct Grant {  // shared locks of a read
+  struct Grant {  // the shared locks of a read, which expire at `until`
     std::int64_t number = 0;
     NodeTime until{0};
   };
-  // What others hear of once the record at `position` is on the disk.
+  // A message that is held back until the log record at `position` is durable.
   struct Held {
     std::uint64_t position = 0;
     Place dest = 0;
     PeerMessage message;
-    // Noted when it leaves; a decision to commit goes to all participants. Known from the start: by
-    // the time the disk has a refusal, the ledger may have forgotten the transaction.
+    // The event to report when it is sent; decided_commit sends it to all participants. This is set
+    // in advance, because the ledger may have forgotten the transaction by the time its refusal is
+    // durable.
     std::optional<Deed::Kind> deed = {};
   };
 
-  static constexpr std::chrono::milliseconds tick{20};  // fine enough beside all lengths
+  static constexpr std::chrono::milliseconds tick{20};  // short compared with all timeouts
 
   void on(const Start& start);
   void on(const MessageReceived& received);
   void on(const TimerFired& fired);
   void on(const Persisted& persisted);
   void send(Place dest, PeerMessage message);
+  // Traces the event and adds it to `deeds()`.
   void note(Deed deed);
-  // Account k lies on node k mod n.
+  // Returns the node that stores the account.
   Place home_of(Account account) const { return static_cast<Place>(account % std::ssize(nodes_)); }
   NodeTime after(std::int64_t ms) const { return now_ + std::chrono::milliseconds(ms); }
 
@@ -254,15 +258,20 @@ class BankNode final : public Node {
   // coordinator.cpp
   void begin(Task task);
   Prepare prepare_for(Place participant, const TxId& tx, const Attempt& attempt) const;
+  // Sends the current stage's message to the participants that have not replied.
   void send_missing(const TxId& tx, Attempt& attempt);
+  // Sends a durable commit decision to the client and the participants.
   void announce(const TxId& tx);
+  // Aborts the transaction, or releases a read's locks. Returns the request, for a retry or reply.
   Task give_up(TxId tx);
   void try_again_or_refuse(Task task, Answer why);
   void set_retry_timer();
   void on_retry_timer();
+  // Aborts the undecided transactions that are past their deadlines.
   void give_up_late(std::map<TxId, Attempt>& attempts);
   void send_again(std::map<TxId, Attempt>& attempts);
   bool is_late(const Attempt& attempt) const;
+  // Records a participant's reply and returns its transaction, or null if no reply was expected.
   Attempt* take_answer(Place from, const TxId& tx, Stage stage);
   void handle(Place from, const Vote& message);
   void handle(Place from, const Acknowledge& message);
@@ -270,11 +279,14 @@ class BankNode final : public Node {
   // participant.cpp
   static LockRequest locks_of(const Prepare& prepare);
   void lock(LockRequest request, std::optional<Prepare> prepare);
+  // Continues a prepare (or a read, if `prepare` is empty) whose locks were granted or denied.
   void on_turn(const TxId& tx, const std::optional<Prepare>& prepare, bool is_granted);
   void serve_waiters();
   void release(const TxId& tx);
   void prepare(const Prepare& message);
+  // Votes no, and remembers the vote so that a duplicate Prepare gets the same one.
   void turn_down(const TxId& tx, Answer why);
+  // Commits or aborts a transaction that is in doubt, and releases its locks.
   void carry_out(const TxId& tx, bool commit);
   void handle(Place from, const Prepare& message);
   void handle(Place from, const Decide& message);
@@ -289,19 +301,22 @@ class BankNode final : public Node {
   void handle(Place from, const ReadRelease& message);
 
   // termination.cpp
-  void look_after_doubts();
+  void look_after_doubts();  // asks the coordinator, and later the peers, for overdue decisions
   void recover_in_doubt();
   void handle(Place from, const Ask& message);
   void answer_as_participant(Place to, const TxId& tx);
 
   // persistence.cpp
   void recover(const DiskImage& disk);
+  // Applies the record, buffers it for the disk and returns its log position. With `is_kept` false
+  // (a planted bug), it only applies the record and returns 0.
   std::uint64_t write(const Record& record, bool is_kept = true);
   void when_durable(Held held);
+  // Sends a held message whose record is now durable.
   void let_go(const Held& held);
   void flush();
   void replace_file();
-  // Whether this life is written down.
+  // Returns whether this incarnation's number is durable, so that the node may serve requests.
   bool is_open() const { return durable_ > 0; }
 
   Config config_;
@@ -312,7 +327,7 @@ class BankNode final : public Node {
   Ledger ledger_;
 
   // As a coordinator.
-  std::int64_t clock_ = 0;  // Lamport's
+  std::int64_t clock_ = 0;  // Lamport clock
   std::int64_t next_number_ = 0;
   std::map<TxId, Attempt> attempts_;
   std::map<TxId, Attempt> reads_;
@@ -320,30 +335,30 @@ class BankNode final : public Node {
 
   // As a participant.
   LockTable locks_;
-  std::map<TxId, std::optional<Prepare>> waiting_;  // for locks; a read has no prepare
-  std::map<TxId, Doubt> doubts_;                    // just those that the ledger has prepared
-  std::map<TxId, Answer> turned_down_;              // refusals that are not written down
-  std::map<TxId, std::uint64_t> outcomes_;          // where they stand; 0 once they are durable
+  std::map<TxId, std::optional<Prepare>> waiting_;  // lock waiters; nullopt for a read
+  std::map<TxId, Doubt> doubts_;                    // exactly the ledger's prepared transactions
+  std::map<TxId, Answer> turned_down_;              // the no votes, which are not logged
+  std::map<TxId, std::uint64_t> outcomes_;          // log positions; 0 or absent once durable
   std::map<TxId, Grant> grants_;
   std::int64_t next_grant_ = 0;
 
   // Persistence.
   std::string buffer_;           // records for the next write
-  std::uint64_t position_ = 0;   // of the last record
-  std::uint64_t wanted_ = 0;     // up to here somebody waits for the disk
-  std::uint64_t in_flight_ = 0;  // up to here the write under way; 0 when there is none
+  std::uint64_t position_ = 0;   // the log position of the last record
+  std::uint64_t wanted_ = 0;     // the highest position that someone waits for
+  std::uint64_t in_flight_ = 0;  // the end of the disk write in progress; 0 if there is none
   std::uint64_t durable_ = 0;
   std::int64_t promises_in_flight_ = 0, durable_promises_ = 0;  // Ledger::promises
   std::int64_t file_records_ = 0;
   PersistId next_write_ = 1;
   std::deque<Held> held_;
 
-  NodeTime now_{0};  // of the last step
+  NodeTime now_{0};  // the time of the last step
   bool has_just_started_ = false;
   // Valid during a step only.
   Effects* effects_ = nullptr;
   std::deque<PeerMessage> own_;  // messages to this node itself
-  std::vector<Deed> deeds_;      // until the next step
+  std::vector<Deed> deeds_;      // kept until the next step
 };
 
 }  // namespace faultrig::bank_2pc

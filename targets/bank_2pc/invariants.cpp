@@ -1,3 +1,23 @@
+// The checks behind invariants.hpp.
+//
+// Atomic commitment (Bernstein, Hadzilacos and Goodman, section 7.3): all nodes that decide reach
+// the same decision (AC1, decide-alike); none reverses its decision or executes it twice (AC2,
+// one-outcome); a commit needs all votes (AC3, all-votes); and a participant that has voted yes
+// does not decide unilaterally (decides-alone), and keeps its locks (locks-until-decision).
+//
+// A restart keeps undecided yes votes, and announced commits that some participant has yet to
+// execute (durable-promise). A disk that loses or corrupts synced data also violates this, through
+// no fault of the node.
+//
+// Clients: an acknowledged request has committed (acknowledged-request), one that got a definite
+// error never does (definite-failure), and none commits twice (one-transaction). Without deposits
+// and withdrawals, every read shows the full total (whole-reads). Requests with a request_id are
+// skipped, since another client may have sent the same one. An error applies only to the copy that
+// it answers, so a request that was sent twice may both fail and commit.
+//
+// No balance is ever negative (no-overdraft). Once faults are healed and clients are idle, no
+// transaction is in doubt, no lock is held (ends-after-heal) and the total is intact
+// (conservation).
 #include "targets/bank_2pc/invariants.hpp"
 
 #include <fmt/format.h>
@@ -7,17 +27,7 @@
 
 namespace faultrig::bank_2pc {
 
-// Atomic commitment (Bernstein, Hadzilacos and Goodman, section 7.3): all that decide, decide alike
-// (AC1, decide-alike); none reverses its decision or carries it out twice (AC2, one-outcome); a
-// commit has all votes (AC3, all-votes); and after its yes a participant decides nothing alone
-// (decides-alone).
-//
-// What a node has promised is still there when it starts again: its yes votes that are not decided,
-// and the commits it has announced that not everybody has executed (durable-promise). And what
-// it has promised stays locked (locks-until-decision).
-//
-// A disk that loses or spoils bytes which it had acknowledged breaks the first one too: then it is
-// the disk that was wrong.
+// --- atomic commitment ---
 
 void Invariants::after_step(std::size_t stepped, std::span<const Node* const> nodes) {
   const auto* node = static_cast<const BankNode*>(nodes[stepped]);
@@ -176,18 +186,7 @@ void Invariants::check_locks(const BankNode& node, const Prepare& prepare, const
   }
 }
 
-// What clients rely on: a request that was answered with ok has committed (acknowledged-request),
-// one that was answered with a definite error never does (definite-failure), no request commits as
-// two transactions (one-transaction), and a read of all balances shows all the money (whole-reads),
-// as long as nobody asks for a deposit or withdrawal.
-//
-// Requests that name themselves by request_id may be done for somebody else; they are left out. An
-// error speaks for the copy of a request that it answers, so one that was sent twice may fail here
-// and commit there.
-//
-// At every moment no balance is below 0 (no-overdraft). When faults are healed and nobody asks for
-// anything any more, no transaction is in doubt and no lock is held (ends-after-heal), and the
-// money is all there (conservation).
+// --- clients and balances ---
 
 void Invariants::check_balances(const BankNode& node, const TxId& tx) {
   for (const auto& [account, balance] : node.ledger().balances()) {

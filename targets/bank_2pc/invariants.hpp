@@ -1,10 +1,9 @@
-// What must hold in every moment of a bank_2pc cluster, checked from outside after every step of
-// every node, on what the step did to transactions and on the states of the nodes, never on the
-// switches of planted bugs. The properties are in invariants/, a file a group.
+// The invariants of a bank_2pc cluster, checked after every step of every node. They look at the
+// step's protocol events and at node states, never at which bugs are switched on.
 //
-// A step that did nothing to a transaction costs one comparison, anything done to one O(1), a vote
-// a look at its accounts, a commit one at the balances of its node, a start one at all
-// transactions. Memory is linear in the transactions of the run.
+// Cost: one comparison for a step without events, and O(1) for each event. A vote also scans its
+// accounts, a commit scans its node's balances, and a start scans all transactions. Memory is
+// linear in the run's transactions.
 #pragma once
 
 #include <bitset>
@@ -27,7 +26,7 @@ class Invariants final : public ClusterObserver {
 
   // The nodes must be BankNodes.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override;
-  // What that node has done in its last step.
+  // Checks one protocol event of the node's last step.
   void on_deed(const BankNode& node, const Deed& deed);
   void on_request(const Message& request) override;
   void on_reply(const Message& reply) override;
@@ -37,16 +36,16 @@ class Invariants final : public ClusterObserver {
  private:
   using Kind = Deed::Kind;
   using Places = std::bitset<128>;  // a cluster has at most 99 nodes
-  // What has been seen of a transaction, in all lives of all nodes.
+  // What has been observed of one transaction, across all nodes and restarts.
   struct Course {
-    Places participants;  // once somebody has voted yes
-    std::string request;  // then too
+    Places participants;  // known after the first yes vote
+    std::string request;  // known after the first yes vote
     Places yes;
     Places committed;
     Places aborted;
-    Places refused;    // of these: it will never vote yes, and others rely on that
-    Places restarted;  // since its yes
-    std::bitset<deed_lines.size()> deeds;  // of anybody
+    Places refused;    // aborted unilaterally; others rely on them never voting yes
+    Places restarted;  // restarted since voting yes
+    std::bitset<deed_lines.size()> deeds;  // the kinds of event seen on any node
     bool has(Kind kind) const { return deeds[static_cast<std::size_t>(kind)]; }
   };
   // A client's request.
@@ -58,7 +57,7 @@ class Invariants final : public ClusterObserver {
   };
   using Facts = std::vector<std::string>;  // circumstances of a violation
 
-  // targets/bank_2pc/invariants.cpp
+  // Atomic commitment and locking.
   static Facts facts_of(const BankNode& node, const Course& course);
   void check_votes(const BankNode& node, const TxId& tx, const Course& course, const char* who);
   void on_vote(const BankNode& node, const Deed& deed, Course& course);
@@ -67,17 +66,18 @@ class Invariants final : public ClusterObserver {
   void check_restart(const BankNode& node);
   void check_locks(const BankNode& node, const Prepare& prepare, const char* when);
 
-  // targets/bank_2pc/invariants.cpp
+  // Client requests, balances and termination.
   void on_decision(const Deed& deed, const std::string& request);
   void check_read(const Message& reply, const Value& balances);
   void check_balances(const BankNode& node, const TxId& tx);
+  // Reports transactions that are still in doubt long after all faults were healed.
   void check_ends(const BankNode& node);
 
   Findings findings_;
   Money total_;
   std::unordered_map<std::int64_t, Course> courses_;  // by number * 1024 + node
   std::unordered_map<std::string, Asked> asked_;      // by name_of
-  bool total_may_change_ = false;  // money came in or went out, as far as requests tell
+  bool total_may_change_ = false;  // a client has requested a deposit or withdrawal
 };
 
 }  // namespace faultrig::bank_2pc

@@ -1,4 +1,9 @@
-// The messages of bank_2pc nodes, and the ledger that they keep on disk.
+// The messages between bank_2pc nodes. Their field lists define their encoding
+// (targets/kit/fields.hpp).
+//
+// Source: presumed abort, from Mohan, Lindsay and Obermarck, "Transaction Management in the R*
+// Distributed Database Management System" (1986). Reads take two rounds, following its read-only
+// optimisation.
 #pragma once
 
 #include <algorithm>
@@ -18,42 +23,35 @@
 #include "targets/kit/fields.hpp"
 #include "targets/kit/record_file.hpp"
 
-// What bank_2pc nodes say to each other, and the words it is made of; its way to message bodies and
-// back follows from the fields (targets/kit/fields.hpp).
-//
-// Source: presumed abort, Mohan, Lindsay and Obermarck, "Transaction Management in the R*
-// Distributed Database Management System" (1986), reads in two rounds after its read-only
-// optimisation.
-
 namespace faultrig::bank_2pc {
 
-using Place = std::uint32_t;  // of a node, in the list that is the same for all
+using Place = std::uint32_t;  // an index into the cluster's list of nodes
 using Account = std::int64_t;
 using Money = std::int64_t;
-// A balance is from 0 to this, so no sum of two overflows.
+// The maximum balance. The sum of two balances cannot overflow.
 inline constexpr Money most_money = std::int64_t{1} << 60;
-// Beyond any number of a transaction, life or clock. Readers refuse what is larger.
+// The upper bound for transaction numbers, incarnations and clocks. Decoding rejects larger values.
 inline constexpr std::int64_t largest_number = std::int64_t{1} << 53;
 inline constexpr std::int64_t largest_place = 1000;
 
-// A number is used once: it holds which life of its coordinator began it, so an old message can
-// never be about a new transaction. Numbers of one coordinator grow, so "below this number all is
-// over" (the mark that travels with every prepare) is all a participant must know to forget.
+// A unique transaction id. It includes the coordinator's incarnation, so an old message can never
+// refer to a new transaction. A coordinator's numbers only grow, so a participant may forget
+// everything below the low-water mark that each Prepare carries.
 struct TxId {
-  Place node = 0;           // of the coordinator
-  std::int64_t number = 0;  // life * 2^32 + count within the life, both from 1
+  Place node = 0;           // the coordinator
+  std::int64_t number = 0;  // incarnation * 2^32 + count within it, both from 1
   friend auto operator<=>(const TxId&, const TxId&) = default;
   static constexpr bool is_row = true;
   static constexpr auto fields = std::tuple(field("node", &TxId::node, 0, largest_place),
                                             field("number", &TxId::number, 1, largest_number));
 };
-// "n2-1.7": the seventh that n2 began in its first life.
+// Formats an id. "n2-1.7" is the seventh transaction of n2's first incarnation.
 std::string to_text(const TxId& id);
 constexpr std::int64_t first_number_of_life(std::int64_t life) { return (life << 32) + 1; }
 
-// Who is older in wait-die: the lower clock (Lamport's), then the lower first number. A transaction
-// that is tried again keeps its age, so it becomes the oldest in time and gets its locks
-// (Rosenkrantz, Stearns and Lewis, "System Level Concurrency Control for Distributed Database
+// A transaction's timestamp for wait-die: its Lamport clock, then the id of its first attempt.
+// Lower is older. A retry keeps the timestamp, so it eventually becomes the oldest and gets its
+// locks (Rosenkrantz, Stearns and Lewis, "System Level Concurrency Control for Distributed Database
 // Systems", 1978).
 struct Age {
   std::int64_t clock = 0;
@@ -66,9 +64,8 @@ struct Age {
                                             field("number", &Age::number, 1, largest_number));
 };
 
-// Lamport's clock of a node that hears of another. A far higher one is followed a part of the way:
-// a single wrong message could use up all clocks there are. Ages need only differ, so nothing else
-// hangs on it.
+// Returns a node's Lamport clock after it receives the clock `heard`. The jump is capped, or one
+// corrupt message could exhaust the range. That is safe because ages only need to be distinct.
 constexpr std::int64_t clock_after(std::int64_t own, std::int64_t heard) {
   constexpr std::int64_t longest_leap = std::int64_t{1} << 40;
   return std::clamp(heard, own, std::min(own + longest_leap, largest_number));
@@ -82,7 +79,7 @@ struct Write {
   static constexpr auto fields = std::tuple(field("account", &Write::account, 0, largest_number),
                                             field("delta", &Write::delta, -most_money, most_money));
 };
-// It may be anything: where a planted bug has spoilt it, that must be seen.
+// An account's balance. Decoding accepts any amount, so that a planted bug's damage stays visible.
 struct Balance {
   Account account = 0;
   Money money = 0;
@@ -91,14 +88,14 @@ struct Balance {
                                             field("money", &Balance::money, INT64_MIN, INT64_MAX));
 };
 
-// What a participant answers when it is asked to prepare.
+// A participant's vote: yes, or the reason for no.
 enum class Answer : std::uint8_t {
   yes,
   conflict,      // an older transaction holds a lock
-  insufficient,  // the account does not hold so much
+  insufficient,  // the balance is too low
   overflow,      // the account would hold too much
   repeated,      // the request has taken effect before
-  in_progress,   // the request may be taking effect under another number
+  in_progress,   // the request is prepared under another TxId
   refused,       // this participant has promised never to commit it
 };
 
@@ -107,15 +104,15 @@ bool is_ascending(const Items& items, Key key = {}) {
   return std::ranges::adjacent_find(items, std::ranges::greater_equal(), key) == items.end();
 }
 
-// Coordinator to participant: can you commit this? Locks, checks and writes down.
+// The coordinator's vote request. The participant locks, checks the balances, logs and votes.
 struct Prepare {
   static constexpr std::string_view type = "prepare";
   TxId tx;
   Age age;
-  std::int64_t mark = 0;            // of this coordinator all that is below is over
+  std::int64_t mark = 0;            // all of the coordinator's transactions below this have ended
   std::vector<Place> participants;  // ascending
-  std::string request;              // the client's request, by an id of its own
-  std::vector<Write> writes;        // of the receiver's accounts, ascending
+  std::string request;              // the id of the client's request
+  std::vector<Write> writes;        // only the receiver's accounts, ascending
   static constexpr auto fields =
       std::tuple(field("tx", &Prepare::tx), field("age", &Prepare::age),
                  field("mark", &Prepare::mark, 0, largest_number),
@@ -132,7 +129,7 @@ struct Vote {
   Answer answer = Answer::yes;
   static constexpr auto fields = std::tuple(field("tx", &Vote::tx), field("answer", &Vote::answer));
 };
-// The decision: by the coordinator, or by a participant that knows it.
+// The decision, sent by the coordinator or by a participant that knows it.
 struct Decide {
   static constexpr std::string_view type = "decide";
   TxId tx;
@@ -140,20 +137,20 @@ struct Decide {
   static constexpr auto fields =
       std::tuple(field("tx", &Decide::tx), field("commit", &Decide::commit));
 };
-// Acknowledges a commit. An abort is not acknowledged: who has forgotten it presumes it.
+// Acknowledges a commit. Under presumed abort, aborts are not acknowledged.
 struct Acknowledge {
   static constexpr std::string_view type = "acknowledge";
   TxId tx;
   static constexpr auto fields = std::tuple(field("tx", &Acknowledge::tx));
 };
-// From a participant in doubt, to the coordinator or to another participant.
+// A decision request from a participant in doubt, to the coordinator or another participant.
 struct Ask {
   static constexpr std::string_view type = "ask";
   TxId tx;
   static constexpr auto fields = std::tuple(field("tx", &Ask::tx));
 };
 
-// First round of a read: lock all accounts of the receiver, and tell what is on them.
+// The first round of a read: the receiver locks all its accounts and returns their balances.
 struct ReadLock {
   static constexpr std::string_view type = "read_lock";
   TxId tx;
@@ -165,7 +162,7 @@ struct ReadValues {
   static constexpr std::string_view type = "read_values";
   TxId tx;
   Answer answer = Answer::yes;
-  std::int64_t grant = 0;  // a number of this grant of locks and of no other
+  std::int64_t grant = 0;  // uniquely identifies this grant of locks
   std::vector<Balance> balances;
   static constexpr auto fields =
       std::tuple(field("tx", &ReadValues::tx), field("answer", &ReadValues::answer),
@@ -173,7 +170,8 @@ struct ReadValues {
                  field("balances", &ReadValues::balances));
   bool is_sound() const { return is_ascending(balances, &Balance::account); }
 };
-// Second round, once all values are there: did you hold these locks all the time? Ends them.
+// The second round, sent once all values have arrived: the receiver confirms that it has held the
+// locks throughout, and releases them.
 struct ReadConfirm {
   static constexpr std::string_view type = "read_confirm";
   TxId tx;
@@ -188,7 +186,7 @@ struct ReadConfirmed {
   static constexpr auto fields =
       std::tuple(field("tx", &ReadConfirmed::tx), field("held", &ReadConfirmed::held));
 };
-// The read is given up.
+// Releases the locks of an abandoned read.
 struct ReadRelease {
   static constexpr std::string_view type = "read_release";
   TxId tx;
@@ -202,11 +200,11 @@ using PeerBody = StructBody<PeerMessage>;
 
 }  // namespace faultrig::bank_2pc
 
-// With a digest of its own: stored runs have it.
+// Specialised to compute the digest that stored runs contain.
 template <>
 faultrig::StructBody<faultrig::bank_2pc::PeerMessage>::StructBody(bank_2pc::PeerMessage message);
 
-// By its name.
+// Encodes a vote by its name.
 template <>
 struct faultrig::FieldForm<faultrig::bank_2pc::Answer> {
   using Answer = bank_2pc::Answer;
@@ -222,32 +220,33 @@ struct faultrig::FieldForm<faultrig::bank_2pc::Answer> {
 
 namespace faultrig::bank_2pc {
 
-// What a node must not forget, as a state machine of records: the balances it keeps, what it has
-// prepared, what it has executed, and as a coordinator what it has decided.
+// A node's durable state: its balances, the transactions that it has prepared and finished, and its
+// decisions as a coordinator.
 //
-// Every change is a record, applied here and written to the node's one file; replaying the file
-// gives the same ledger, so a restart is nothing special. What is over is forgotten by marks: each
-// prepare says below which number all of its coordinator's transactions are over.
+// Every change is a record, which is applied here and appended to the node's log file, so recovery
+// simply replays the file. Finished transactions are forgotten once they fall below their
+// coordinator's low-water mark.
 
-// A new life of the node has begun. Before this is on the disk it begins no transaction.
+// Starts a new incarnation of the node, which begins no transaction until this is durable.
 struct Life {
   std::int64_t life = 0;
-  std::int64_t clock = 0;  // Lamport's, at least
+  std::int64_t clock = 0;  // a lower bound for the Lamport clock
   static constexpr auto fields = std::tuple(field("life", &Life::life, 0, largest_number),
                                             field("clock", &Life::clock, 0, largest_number));
 };
-// In a snapshot only, as are balances: what is over, which request was executed.
+// A coordinator's low-water mark. Like Balance and Request, it appears only in snapshots.
 struct Mark {
   Place node = 0;
   std::int64_t mark = 0;
   static constexpr auto fields = std::tuple(field("node", &Mark::node, 0, largest_place),
                                             field("mark", &Mark::mark, 0, largest_number));
 };
+// The id of a client request that has been executed.
 struct Request {
   std::string request;
   static constexpr auto fields = std::tuple(field("request", &Request::request));
 };
-// As a participant: executed, or never to be. It repeats what the prepare said.
+// A participant's commit or abort record. It repeats the request and writes of the Prepare.
 struct Outcome {
   TxId tx;
   bool commit = false;
@@ -257,7 +256,7 @@ struct Outcome {
       std::tuple(field("tx", &Outcome::tx), field("commit", &Outcome::commit),
                  field("request", &Outcome::request), field("writes", &Outcome::writes));
 };
-// As a coordinator: it is committed. An abort has no record: presumed abort.
+// A coordinator's commit record. Under presumed abort, an abort has no record.
 struct Decision {
   TxId tx;
   std::vector<Place> participants;
@@ -274,8 +273,8 @@ struct Promises {
   std::int64_t count = 0;
   static constexpr auto fields = std::tuple(field("count", &Promises::count, 0, largest_number));
 };
-// A prepare is the promise of a participant to commit when told so. The order is that of the kinds
-// on the disk.
+// A log record. A logged Prepare binds the participant to commit on request. The order of the
+// alternatives is part of the disk format.
 using Record =
     std::variant<Life, Balance, Mark, Request, Prepare, Outcome, Decision, End, Promises>;
 
@@ -289,10 +288,11 @@ class Ledger {
   const std::map<TxId, Prepare>& prepared() const { return prepared_; }
   const std::map<TxId, Outcome>& finished() const { return finished_; }
   const std::map<TxId, std::vector<Place>>& decisions() const { return decisions_; }
-  // Prepares and decisions in all lives: a restart that finds fewer has forgotten one.
+  // Returns how many prepares and decisions were ever applied. If a restart finds fewer, one was
+  // lost.
   std::int64_t promises() const { return promises_; }
   bool has_done(const std::string& request) const { return requests_.contains(request); }
-  // Below the mark: over, and perhaps forgotten.
+  // Returns whether `tx` is below its coordinator's low-water mark, and so may be forgotten.
   bool is_over(const TxId& tx) const {
     const auto at = marks_.find(tx.node);
     return at != marks_.end() && tx.number < at->second;
@@ -302,27 +302,27 @@ class Ledger {
   void apply(const Record& record) {
     std::visit([this](const auto& typed) { on(typed); }, record);
   }
-  // What an outcome does once; again it is only done by tpc-duplicate-commit-twice.
+  // Applies the writes to the balances. It is public only for the bug tpc-duplicate-commit-twice.
   void change(const std::vector<Write>& writes) {
     for (const Write& write : writes) {
       const auto at = balances_.find(write.account);
       if (at == balances_.end()) continue;
-      // Unsigned, because a planted bug may carry a balance anywhere.
+      // Unsigned arithmetic, because a planted bug may make a balance overflow.
       at->second = static_cast<Money>(static_cast<std::uint64_t>(at->second) +
                                       static_cast<std::uint64_t>(write.delta));
     }
   }
-  // The records that lead an empty ledger here.
+  // Returns records that rebuild this state when applied to an empty ledger.
   std::vector<Record> snapshot() const {
     std::vector<Record> records = {Life{life_, clock_}};
-    // Marks before outcomes: one that came after its mark is known all the same. Requests before
-    // outcomes, so that the order in which they are forgotten stays.
+    // Marks precede outcomes, so that an outcome that arrived after its mark is kept. Requests
+    // precede outcomes, so that their eviction order is kept.
     for (const auto& [node, mark] : marks_) records.push_back(Mark{node, mark});
     for (const std::string& request : request_order_) records.push_back(Request{request});
     for (const auto& [tx, participants] : decisions_) records.push_back(Decision{tx, participants});
     for (const auto& [tx, prepare] : prepared_) records.push_back(prepare);
     for (const auto& [tx, outcome] : finished_) records.push_back(outcome);
-    // Last, for the records before have changed them.
+    // These come last, because replaying the records above changes them.
     for (const auto& [account, money] : balances_) records.push_back(Balance{account, money});
     records.push_back(Promises{promises_});
     return records;
@@ -377,13 +377,13 @@ class Ledger {
   std::map<TxId, Outcome> finished_;
   std::map<TxId, std::vector<Place>> decisions_;
   std::set<std::string> requests_;
-  std::deque<std::string> request_order_;  // the oldest first; just those of requests_
+  std::deque<std::string> request_order_;  // the elements of requests_, oldest first
 };
 
-// storage.cpp: the file is one of records (targets/kit/record_file.hpp).
+// The log is a record file (targets/kit/record_file.hpp); see storage.cpp.
 inline constexpr const char* log_file_name = "bank.log";
 void append_record(std::string& out, const Record& record);
-// Applies the longest good beginning; total. Gives what is behind it, if anything is.
+// Applies the longest valid prefix of any bytes to `ledger`. Returns the torn tail, if any.
 std::optional<TornTail> replay(std::string_view bytes, Ledger& ledger);
 
 }  // namespace faultrig::bank_2pc

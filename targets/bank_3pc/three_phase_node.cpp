@@ -1,10 +1,17 @@
-// A bank with three-phase commit. All nodes take part in each transfer. When all have voted yes,
-// the coordinator has a majority lean towards commit, and only then commits. So a majority can
-// always end a transaction without it: a node that has waited too long asks how far the others are,
-// goes on with the latest leaning or else with abort, and has a majority lean that way first.
+// A bank with quorum-based three-phase commit. All nodes participate in each transfer. Once all
+// have voted yes, the coordinator pre-commits on a majority, and then commits. So a majority can
+// always terminate without it: a node that times out collects the others' states, adopts the latest
+// pre-commit or pre-abort (abort if there is none), and brings a majority to that state first.
 //
-// A yes sets the money aside. A read asks all nodes, and again until they have committed the same
+// A yes vote reserves the money. A read polls all nodes until they have committed the same
 // transactions.
+//
+// Messages:
+// - ask -> voted: the vote request for a transfer
+// - lean -> leaned: pre-commit or pre-abort
+// - decided: the outcome
+// - elect -> elected: a new coordinator collects the participants' states
+// - look -> looked: the balances for a read
 //
 // Source: Skeen, "Nonblocking Commit Protocols" (1981) and "A Quorum-Based Commit Protocol" (1982);
 // numbered attempts: Keidar and Dolev, "Increasing the Resilience of Atomic Commit, at No
@@ -24,14 +31,6 @@
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::bank_3pc {
-
-// What bank_3pc nodes say to each other and write to their disks.
-//
-//   ask -> voted           a transfer; whether a node can do its part
-//   lean -> leaned         pre-commit or pre-abort: the outcome that a coordinator is after
-//   decided                the outcome
-//   elect -> elected       another node ends the transaction; how far each has come
-//   look -> looked         balances for a read
 
 using TxId = std::int64_t;
 // 0 is that of the first coordinator; a higher one, modulo the number of nodes, names another.
@@ -158,8 +157,7 @@ constexpr std::chrono::milliseconds timeout(600);  // with a read
 
 }  // namespace
 
-// A node that brings a transaction to its end: the one that the client has asked, or any other that
-// has waited too long.
+// --- the coordinator: the client's node, or any participant that has timed out ---
 
 // The round that the answer belongs to, if it still waits for such.
 ThreePhaseNode::Round* ThreePhaseNode::count(Place from, TxId tx, Attempt attempt,
@@ -247,7 +245,7 @@ void ThreePhaseNode::on_timer(TimerId) {
   for (const auto& [tx, commits] : ended) decide(tx, commits);
 }
 
-// bank_3pc for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =

@@ -1,8 +1,9 @@
-// A node that finds blocks by chance and puts payments into them. A client hears that its payment
-// is made when the block is final, and then it is so for ever. Blocks that are not final may be
-// left behind by a longer chain; their payments come into later ones.
+// A miner that puts payments into blocks. A payment is acknowledged once its block is finalized,
+// and is then permanent. Other blocks may be orphaned by a longer chain, and their payments go into
+// later blocks.
 //
-// The work is a throw of dice at every tick. What blocks and votes mean is in chain_view.hpp.
+// Proof of work is simulated by a random draw at every tick. Fork choice and finality are in
+// chain_view.hpp.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -61,7 +62,7 @@ constexpr std::int64_t hopeless = 3;  // blocks behind, at which an attacker beg
 
 }  // namespace
 
-// blocks for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<BlockNode>("blocks", config_options(), bugs_named);

@@ -1,12 +1,13 @@
-// What a node makes of the blocks and votes that it knows: rules without I/O.
+// Fork choice and finality, computed from the blocks and votes that one node knows. No I/O.
 //
-// Every `epoch` blocks there is a checkpoint. It is justified when a majority has voted for it as
-// the successor of a justified one, and that one is final if no checkpoint lies between them. The
-// best chain is the longest that has the highest justified checkpoint on it. A node votes for each
-// height once and never goes back behind a source, so two final blocks always lie on one chain.
+// Every `epoch`-th block is a checkpoint. A checkpoint is justified when a majority has voted for a
+// link to it from a justified source. The source is finalized if no checkpoint lies between them.
+// The best chain is the longest one that contains the highest justified checkpoint. A node votes
+// once for each height and never goes back to an earlier source, so finalized blocks lie on one
+// chain.
 //
 // Source: Nakamoto, "Bitcoin" (2008); Buterin and Griffith, "Casper the Friendly Finality Gadget"
-// (2017), here with a majority, since no node lies.
+// (2017). A simple majority suffices here, since no node is Byzantine.
 #pragma once
 
 #include <cstddef>
@@ -22,25 +23,24 @@ class ChainView {
  public:
   static constexpr std::int64_t epoch = 3;
 
-  // `quorum` is the number of votes that count in the cluster. `heeds_votes` false: the best chain
-  // is the longest.
+  // `quorum` votes justify a checkpoint. If `heeds_votes` is false, the longest chain always wins.
   explicit ChainView(std::size_t quorum, bool heeds_votes = true)
       : quorum_(quorum), heeds_votes_(heeds_votes) {}
 
   const Block* find(BlockId id) const;
   void add(const Block& block);
-  // The first block on the way back from there that is not known.
+  // Follows parent links from `id` and returns the first unknown block, if there is one.
   std::optional<BlockId> missing_behind(BlockId id) const;
   void count(Place voter, const Vote& vote);
 
   BlockId head() const { return head_; }
   std::int64_t height(BlockId id) const { return find(id) == nullptr ? 0 : find(id)->height; }
   const Checkpoint& final_checkpoint() const { return final_; }
-  // The block of that height on the way back; nothing when one is missing.
+  // Returns the ancestor of `id` at `height`, or nullopt if a block on the way is unknown.
   std::optional<BlockId> ancestor(BlockId id, std::int64_t height) const;
-  // From the first block to that one.
+  // Returns the payments from the genesis block up to and including `id`, in order.
   std::vector<std::int64_t> payments_up_to(BlockId id) const;
-  // For the last checkpoint of the best chain; nothing when there is none to vote for.
+  // Returns a vote for the best chain's last checkpoint, or nullopt if there is none to vote for.
   std::optional<Vote> next_vote() const;
 
  private:

@@ -1,8 +1,9 @@
-// What blocks nodes say to each other and write to their disks.
+// The messages and log records of the `blocks` system.
 //
-//   pay              a payment, for everybody's next block
-//   block <- want    a block as it is found; one whose parent is not known is asked for
-//   vote             a node takes a checkpoint for the successor of another one
+// - pay: a payment, for every miner's next block
+// - block: a newly mined block, or the reply to `want`
+// - want: requests an unknown ancestor of a block
+// - vote: a vote for the link from a source checkpoint to a target checkpoint
 #pragma once
 
 #include <tuple>
@@ -13,7 +14,7 @@
 
 namespace faultrig::blocks {
 
-using BlockId = std::int64_t;  // a hash; 0: the first block, which all know
+using BlockId = std::int64_t;  // a hash; 0 is the genesis block
 
 struct Pay {
   static constexpr std::string_view type = "pay";
@@ -25,7 +26,7 @@ struct Block {
   BlockId parent = 0;
   std::int64_t height = 0;
   Place finder = 0;
-  std::int64_t luck = 0;  // what makes two blocks of a finder differ
+  std::int64_t luck = 0;  // distinguishes two blocks of the same miner
   std::vector<std::int64_t> payments;
   static constexpr auto fields = std::tuple(
       field("finder", &Block::finder), field("height", &Block::height), field("luck", &Block::luck),

@@ -1,11 +1,11 @@
-// A bank whose transactions get their order first, so that they need no agreement on a commit. Each
-// node collects the requests of its clients in a batch for each epoch. The batches of an epoch, by
-// the numbers of their nodes, are the order for all.
+// A bank with deterministic transactions, which are ordered first and so need no commit protocol.
+// Each node's sequencer collects its clients' requests in one batch per epoch. The batches of an
+// epoch, sorted by node, give the global order. A node closes an epoch when it has requests or
+// learns that another node has closed it, so an idle cluster is silent.
 //
-// Each node then executes its part of every transaction in that order. The owner of the paying
-// account tells what it has read; with that the other owner comes to the same outcome, and nothing
-// but the transaction's own logic may abort it. The disk has inputs only, and a restart executes
-// them again.
+// Each node executes its part of every transaction in that order. The owner of the debited account
+// sends what it has read, so the other owner reaches the same outcome. Only a transaction's own
+// logic may abort it. Only inputs are logged, and recovery replays them.
 //
 // Source: Thomson, Diamond, Weng, Ren, Shao, Abadi, "Calvin: Fast Distributed Transactions for
 // Partitioned Database Systems" (2012).
@@ -122,8 +122,7 @@ bool is_covered(const MoneyOrder& order, const AccountBalances& seen) {
 
 }  // namespace
 
-// The order of transactions. A node closes an epoch when it has requests, or hears that another
-// has closed it; so an idle bank is silent.
+// --- the sequencer ---
 
 void CalvinNode::on_start(const Start& start) {
   balances_ = Accounts::of(config_).first_balances(place(), cluster_size());
@@ -229,7 +228,7 @@ void CalvinNode::ask_again() {
   });
 }
 
-// calvin for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<CalvinNode>("calvin", config_options(), bugs_named);

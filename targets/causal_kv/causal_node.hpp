@@ -1,16 +1,15 @@
-// One member of a cluster that keeps a causally consistent key-value map: every node serves reads
-// and writes from what it has, and hands its writes on to the others, who take each after all that
-// it comes after. The methods live in files by phase: client_requests, broadcast, anti_entropy.
+// One node of a causally consistent key-value store. Every node serves reads and writes from its
+// local state and broadcasts its writes. Peers deliver a write only after its causal predecessors.
+// The methods are in client_requests.cpp, broadcast.cpp and anti_entropy.cpp.
 //
 // Source: causal broadcast by vector clocks, Birman, Schiper and Stephenson, "Lightweight Causal
 // and Atomic Group Multicast" (1991), section 5.1; causal memory, Ahamad et al., "Causal Memory:
 // Definitions, Implementation, and Programming" (1995); anti-entropy, Demers et al., "Epidemic
 // Algorithms for Replicated Database Maintenance" (1987). Membership is fixed.
 //
-// A write's way: it is taken into the log (own ones with the next number, delivered ones when their
-// turn has come), written to the disk, and only then shown to clients, acknowledged and sent on.
-// What a client has seen therefore survives a crash, and no number leaves the node that a later
-// life could give to another write.
+// A write is appended to the log (a local one with the next sequence number, a remote one when it
+// is deliverable) and synced. Only then is it visible, acknowledged and sent to peers. So whatever
+// a client has seen survives a crash, and a restart never reuses a published sequence number.
 #pragma once
 
 #include <map>
@@ -30,30 +29,27 @@
 
 namespace faultrig::causal_kv {
 
-// What causal_kv nodes say to each other.
-//
-// An exchange (anti-entropy, Demers et al., "Epidemic Algorithms for Replicated Database
-// Maintenance", 1987: push and pull): Digest goes out, Missing comes back, and a Missing that
-// nobody asked for follows where the peer's clock shows that it lacks something as well.
-
-// A write of the sender's own, at once to everybody.
+// Broadcasts one of the sender's own writes.
 struct NewWrite {
   static constexpr std::string_view type = "new_write";
   SharedWrite write;
   static constexpr auto fields = std::tuple(field("write", &NewWrite::write));
 };
-// What the sender has; the answer is what it lacks.
+// Starts a push-pull anti-entropy exchange with the sender's vector clock. The peer replies with
+// Missing. If that reply's clock shows that the peer lacks writes too, it gets an unsolicited
+// Missing.
 struct Digest {
   static constexpr std::string_view type = "digest";
   VectorClock clock;
-  std::int64_t round = 0;  // of the sender with this peer, from 1
+  std::int64_t round = 0;  // identifies the sender's exchange with this peer; at least 1
   static constexpr auto fields =
       std::tuple(field("clock", &Digest::clock), field("round", &Digest::round, 1, largest_number));
 };
+// The writes that the receiver lacks.
 struct Missing {
   static constexpr std::string_view type = "missing";
-  std::int64_t round = 0;  // of the digest that it answers; 0: it answers none
-  VectorClock clock;       // what the sender has safe
+  std::int64_t round = 0;  // the round of the Digest that it answers; 0 if unsolicited
+  VectorClock clock;       // the sender's durable writes
   bool more = false;       // the receiver lacks others, which did not fit
   std::vector<SharedWrite> writes;
   static constexpr auto fields = std::tuple(
@@ -65,13 +61,14 @@ using PeerMessage = std::variant<NewWrite, Digest, Missing>;
 
 inline constexpr TimerId sync_timer = 1;
 
-// An exchange that came to its end: this node has all that the peer had safe when it answered.
+// A completed anti-entropy exchange: this node has every write that was durable on the peer when it
+// replied.
 struct Exchange {
   NodeIndex peer = 0;
   VectorClock clock;  // the peer's
 };
 
-// The log on the disk is that of the writes; with an own one waits the client that asked for it.
+// The log records are the writes. A local write's context is the client request that waits for it.
 class CausalNode final
     : public ClusterNode<CausalNode, PeerMessage, SharedWrite, std::optional<Message>> {
  public:
@@ -85,15 +82,14 @@ class CausalNode final
   NodeIndex index() const { return static_cast<NodeIndex>(place()); }
   const std::vector<NodeName>& nodes() const { return nodes_; }
   const WriteLog& log() const { return log_; }
-  // So many writes, from the beginning of the log, are shown to clients and, as this node believes,
-  // safe on its disk.
+  // Returns the length of the log prefix that is visible to clients and believed to be durable.
   std::size_t shown() const { return shown_; }
   const Store& store() const { return store_; }
   std::size_t buffered() const { return buffered_.size(); }
-  // Exchanges that ended in this life, and the last of them.
+  // Returns the number of anti-entropy exchanges completed since the node started.
   std::uint64_t exchanges() const { return exchanges_; }
   const Exchange& last_exchange() const { return last_exchange_; }
-  // No two lives of a node have the same number.
+  // Returns the incarnation id, which differs after every restart.
   std::int64_t life() const { return life_; }
 
  private:
@@ -101,6 +97,7 @@ class CausalNode final
   void on_start(const Start& start);
   void on_safe(const SharedWrite& write, const std::optional<Message>& request);
   void append(const SharedWrite& write, std::optional<Message> request = std::nullopt);
+  // Makes the first `end` writes of the log visible to clients.
   void show(std::size_t end);
 
   // client_requests.cpp
@@ -110,11 +107,13 @@ class CausalNode final
   void acknowledge(const Message& request, const Write& write);
   VectorClock dependencies() const;
   Stamp next_stamp() const;
+  // Replies, and adds the clock of the visible writes if the request has a `seen` field.
   void answer_session(const Message& request, Value::Map body);
 
   // broadcast.cpp
   void handle(NodeIndex from, const NewWrite& message);
   void receive(const SharedWrite& write);
+  // Returns whether the write is the next one from its origin (FIFO order).
   bool is_next(const Write& write) const;
   bool is_deliverable(const Write& write) const;
   void deliver(const SharedWrite& write);
@@ -125,6 +124,7 @@ class CausalNode final
   void send_digest(NodeIndex peer);
   void handle(NodeIndex from, const Digest& message);
   void handle(NodeIndex from, const Missing& message);
+  // Returns a batch of the writes that a peer with this clock lacks.
   MissingWrites missing_at(const VectorClock& clock) const;
 
   Config config_;
@@ -132,22 +132,23 @@ class CausalNode final
   std::vector<NodeName> nodes_;
 
   WriteLog log_;
-  Sequence own_ = 0;       // the number of the last own write
-  VectorClock forgotten_;  // what new writes do not say that they come after; nothing
+  Sequence own_ = 0;       // the sequence number of the last local write
+  VectorClock forgotten_;  // dependencies that new writes omit; all zero without a planted bug
   std::map<std::pair<NodeIndex, Sequence>, SharedWrite> buffered_;
 
-  // Beginnings of the log.
-  std::size_t safe_ = 0;  // on the disk
+  // The durable and the visible prefix of the log, each with its length and its clock.
+  std::size_t safe_ = 0;
   VectorClock safe_clock_;
   std::size_t shown_ = 0;
   VectorClock shown_clock_;
   Store store_;
 
-  // Exchanges. Rounds begin far apart in each life, so that an answer to an earlier one is known.
+  // Anti-entropy. Each incarnation starts its rounds far from the others, so that stale replies are
+  // recognised.
   std::int64_t life_ = 0;
   std::int64_t round_ = 0;
   std::vector<std::int64_t> asked_;  // the last round with each peer
-  std::size_t turn_ = 0;
+  std::size_t turn_ = 0;             // the last peer contacted, in round-robin order
   std::uint64_t exchanges_ = 0;
   Exchange last_exchange_;
 };

@@ -1,4 +1,12 @@
-// The checks behind invariants.hpp: the order of writes, and their durability.
+// The checks behind invariants.hpp.
+//
+// Order: each node numbers its writes without gaps or reuse, even across restarts. A log takes each
+// write once, after its causal predecessors (Birman, Schiper and Stephenson, 1991, section 5.1).
+// Cost: O(nodes) per logged write.
+//
+// Durability: after a restart, a node's log has every acknowledged or visible write, in the same
+// order. Cost: a restart is linear in the log. A reply searches the local writes backwards, and
+// usually stops at the first.
 #include <algorithm>
 
 #include "targets/causal_kv/invariants.hpp"
@@ -15,9 +23,7 @@ std::string name_of(const CausalNode& node, const Write& write) {
 
 }  // namespace
 
-// The order of writes: each node numbers its own without a gap and never twice, not after a restart
-// either, and a log takes a write once, after all that it comes after (Birman, Schiper and
-// Stephenson, 1991, section 5.1). Cost: O(nodes) a write taken into a log.
+// --- order ---
 
 void Invariants::check_own(const Step& step, const SharedWrite& write) {
   std::vector<KnownWrite>& own = writes_[write->origin];
@@ -98,10 +104,7 @@ void Invariants::check_order(const Step& step, const Write& write, const VectorC
          step.node, has);
 }
 
-// What must survive: a write that was acknowledged, and everything that was shown to clients, is in
-// the log of its node after every restart, in the same order. Cost: a restart is linear in the log;
-// an answer to a client looks back through the own writes until its own is found, mostly the last
-// one.
+// --- durability ---
 
 namespace {
 

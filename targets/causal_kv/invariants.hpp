@@ -1,10 +1,10 @@
-// What must hold in every moment of a causal_kv cluster, checked from outside on the states of its
-// nodes, after every step of every node; never from bug switches. The README lists the properties.
+// The invariants of a causal_kv cluster, checked after every step of every node. They look at node
+// states, never at which bugs are switched on. The README lists the properties.
 //
-// Which writes there are, what each really came after and what each node has is made from the logs
-// as they grow; clocks and dependencies that nodes state are only compared with it. Only the node
-// that took the step is looked at, and only what is new of it: a step that changed nothing costs a
-// few comparisons and no allocation. Memory is linear in the writes of the run times the nodes.
+// The true causal order is derived from the logs as they grow, and the clocks and dependencies that
+// nodes claim are compared with it. Only the changes on the node that stepped are examined, so a
+// step that changed nothing costs a few comparisons and no allocation. Memory is linear in the
+// run's writes times the nodes.
 #pragma once
 
 #include <map>
@@ -41,26 +41,26 @@ class Invariants final : public ClusterObserver {
   };
   Difference first_difference(std::span<const Node* const> nodes) const;
 
-  // A write as its origin took it into its log.
+  // A write as its origin logged it.
   struct KnownWrite {
-    SharedWrite write;          // nullptr: a number that was left out
-    VectorClock after;          // what the origin had
+    SharedWrite write;          // null if the sequence number was skipped
+    VectorClock after;          // its true dependencies: the origin's log at that time
     bool is_elsewhere = false;  // another node has it
   };
-  // A node after its last step. What it had in a life that ended stays until it starts again.
+  // A node's state after its last step. It is kept while the node is down.
   struct Seen {
     std::vector<SharedWrite> log;
-    VectorClock clock;          // of that log, counted here
-    Stamp latest_stamp = 0;     // in that log
-    std::size_t shown = 0;      // as it said
-    VectorClock shown_clock;    // of the shown part of the log
-    Store store;                // what the shown part gives by the conflict rule
-    Sequence acknowledged = 0;  // its last own write that a client was told is safe
+    VectorClock clock;          // computed from `log`, not taken from the node
+    Stamp latest_stamp = 0;     // the highest timestamp in `log`
+    std::size_t shown = 0;      // the length of the visible prefix, according to the node
+    VectorClock shown_clock;    // the clock of the visible prefix
+    Store store;                // the expected values for the visible prefix
+    Sequence acknowledged = 0;  // its last local write that was acknowledged to a client
     std::uint64_t exchanges = 0;
     std::int64_t life = 0;
     void take(const SharedWrite& write);
   };
-  // One step of one node: what it was, what it is.
+  // A node after a step, together with its previously observed state.
   struct Step {
     const CausalNode& node;
     Seen& seen;
@@ -70,21 +70,22 @@ class Invariants final : public ClusterObserver {
   void follow_shown(const Step& step);
   void check_exchange(const Step& step);
 
-  // invariant_checks.cpp: of a write that a node has taken into its log; `step.seen` is from before
+  // These check a write that the node has just logged. `step.seen` does not include it yet. They
+  // are in invariant_checks.cpp.
   void check_own(const Step& step, const SharedWrite& write);
   void check_dependencies(const Step& step, const Write& write);
   void check_delivered(const Step& step, const SharedWrite& write);
   void check_order(const Step& step, const Write& write, const VectorClock& after);
 
-  // invariant_checks.cpp
+  // Checks that a restart has lost no write that must be durable.
   void check_survived(const Step& step);
 
   Findings findings_;
   std::vector<Seen> seen_;                       // by node
   std::vector<std::vector<KnownWrite>> writes_;  // by origin and number
-  // What clients have asked for, by client and msg_id.
+  // Pending client writes, by client and msg_id.
   std::map<std::pair<std::string, std::int64_t>, Change> open_changes_;
-  const CausalNode* stepped_ = nullptr;  // took the last step
+  const CausalNode* stepped_ = nullptr;  // the node that took the last step
 };
 
 }  // namespace faultrig::causal_kv

@@ -11,25 +11,23 @@
 
 namespace faultrig::causal_kv {
 
-// What clients read: for each key the write that won, the set of all elements and the sum of all
-// deltas. The order in which writes come makes no difference (write.hpp has the rule), so nodes
-// with the same writes show the same values. Cost: O(log keys) an operation; the digest is kept up
-// to date.
-
+// The state that clients read: each key's winning write, the set of all elements and the sum of all
+// deltas. Writes commute (see the conflict rule in write.hpp), so nodes with the same writes show
+// the same values. Cost: O(log keys) per operation; the digest is updated incrementally.
 class Store {
  public:
-  // By the conflict rule. The same delta once more counts once more.
+  // Applies the write under the conflict rule. A delta that is applied twice counts twice.
   void apply(const SharedWrite& write);
-  // Whatever the key holds: this is it now.
+  // Overwrites the key, ignoring the conflict rule.
   void put(const SharedWrite& write);
-  // nullptr when nobody has written the key.
+  // Returns the key's winning write, or null if the key was never written.
   const Write* find(const Value& key) const;
 
   std::size_t size() const { return entries_.size(); }
-  // Equal contents have equal digests, however they came about.
+  // Returns a hash of the contents that does not depend on the order of the writes.
   std::uint64_t digest() const;
   const std::set<Value>& elements() const { return elements_; }
-  // Modulo 2^64, so that it is the same in any order of the deltas.
+  // Returns the counter. It wraps modulo 2^64, so the order of the deltas does not matter.
   std::int64_t sum() const { return static_cast<std::int64_t>(sum_); }
 
  private:
@@ -39,14 +37,7 @@ class Store {
   std::uint64_t digest_ = 0;  // the sum over entries and elements
 };
 
-// The writes of a node in the order in which it took them, own and delivered ones: an order that
-// never puts a write before one that it comes after. So every beginning of it is complete in
-// itself, on the disk as much as in the answer to a peer.
-//
-// The log is kept whole: what a peer lacks can be told from its clock alone, however long it was
-// away. Memory is linear in the writes ever made.
-// Implemented in write_log.cpp.
-
+// The maximum size of one anti-entropy message.
 struct BatchLimits {
   std::size_t writes = 256;
   std::size_t bytes = std::size_t{512} * 1024;
@@ -57,6 +48,11 @@ struct MissingWrites {
   bool more = false;                // there are others, which did not fit
 };
 
+// A node's local and delivered writes, in an order that respects causality. Every prefix is
+// therefore causally closed, both on disk and in a reply to a peer.
+//
+// The log is never truncated, so a peer's clock is enough to tell what it lacks, however long it
+// was away. Memory is linear in the writes ever made. Implemented in write_log.cpp.
 class WriteLog {
  public:
   WriteLog() = default;
@@ -66,19 +62,20 @@ class WriteLog {
   std::size_t size() const { return writes_.size(); }
   const SharedWrite& at(std::size_t place) const { return writes_[place]; }
 
-  // What is in the log.
+  // Returns the vector clock of the writes in the log.
   const VectorClock& clock() const { return clock_; }
   bool has(const Write& write) const { return write.sequence <= clock_[write.origin]; }
-  // The latest stamp there is; 0 in an empty log.
+  // Returns the highest Lamport timestamp, or 0 if the log is empty.
   Stamp latest_stamp() const { return latest_stamp_; }
-  // Counts as if all of `clock` were there.
+  // Advances the log's clock to cover `clock`, without adding the writes.
   void claim(const VectorClock& clock) { clock_.raise(clock); }
 
-  // The writes among the first `end` that a peer with this clock lacks, at most a batch. Cost:
-  // O(nodes log writes), and the part of the log from the first of them on.
+  // Returns up to one batch of those among the first `end` writes that a peer with clock `known`
+  // lacks. Cost: O(nodes log writes), plus a scan from the first such write.
   MissingWrites missing(const VectorClock& known, std::size_t end, const BatchLimits& limits) const;
 
  private:
+  // A write's sequence number and its index in the log.
   struct Place {
     Sequence sequence = 0;
     std::size_t at = 0;
@@ -88,7 +85,7 @@ class WriteLog {
   std::vector<SharedWrite> writes_;
   VectorClock clock_;
   Stamp latest_stamp_ = 0;
-  std::vector<std::vector<Place>> places_;  // of each node's writes, ascending
+  std::vector<std::vector<Place>> places_;  // by origin, ascending
 };
 
 }  // namespace faultrig::causal_kv

@@ -1,13 +1,12 @@
-// A write as it travels and as it is kept: what, by which node, after what.
+// A write with its origin and causal dependencies, as it is sent and stored.
 //
-// `after` counts what the origin had in its log when it made the write: all of that must be in a
-// node's log before the write may follow. The conflict rule: of two writes to a key the one with
-// the later stamp stays, of two with equal stamps that of the node that is later in the list.
-// Stamps are Lamport's (1978): above every stamp in the log of the origin, so a write wins over
-// all that it comes after, and every node that has the same writes shows the same values. Writes of
-// other kinds do not compete: elements and deltas give the same set and sum in any order (Shapiro
-// et al., "A Comprehensive Study of Convergent and Commutative Replicated Data Types", 2011,
-// sections 3.1.2 and 3.3.1: the op-based counter and the grow-only set).
+// `after` is the vector clock of the origin's log when it made the write. A node must have all of
+// those writes before it delivers this one. The conflict rule is last writer wins: the higher
+// timestamp wins, and then the higher node index. Timestamps are Lamport's (1978), so a write wins
+// over its causal predecessors, and nodes with the same writes show the same values. Set elements
+// and counter deltas commute and never conflict (Shapiro et al., "A Comprehensive Study of
+// Convergent and Commutative Replicated Data Types", 2011, sections 3.1.2 and 3.3.1: the op-based
+// counter and the grow-only set).
 #pragma once
 
 #include <algorithm>
@@ -25,18 +24,17 @@
 
 namespace faultrig::causal_kv {
 
-// Vector clocks: of each node's writes, how many there are in something that has all of them up to
-// there. One count for each node, in the order of the list of nodes, which is one for all.
+// Vector clocks. Entry i says that node i's writes are included up to that sequence number, without
+// gaps.
 //
 // Source: Fidge, "Timestamps in Message-Passing Systems That Preserve the Partial Ordering" (1988);
 // Mattern, "Virtual Time and Global States of Distributed Systems" (1988); for broadcast Birman,
 // Schiper and Stephenson, "Lightweight Causal and Atomic Group Multicast" (1991). Cost: a copy and
 // a comparison are linear in the nodes.
 
-using NodeIndex = std::size_t;  // place in the list of nodes
-using Sequence = std::int64_t;  // of the writes of one node, from 1; 0 is before the first
-// Far beyond any real count or stamp, and sums of two of them still fit. Readers refuse what is
-// larger.
+using NodeIndex = std::size_t;  // an index into the cluster's list of nodes
+using Sequence = std::int64_t;  // numbers one node's writes from 1; 0 is before the first
+// The upper bound for counts and timestamps, low enough to add two. Decoding rejects larger values.
 inline constexpr std::int64_t largest_number = std::int64_t{1} << 53;
 
 class VectorClock {
@@ -48,10 +46,11 @@ class VectorClock {
   Sequence operator[](NodeIndex node) const { return counts_[node]; }
   void set(NodeIndex node, Sequence count) { counts_[node] = count; }
   void raise(NodeIndex node, Sequence count) { counts_[node] = std::max(counts_[node], count); }
+  // Takes the element-wise maximum.
   void raise(const VectorClock& other) {
     for (NodeIndex node = 0; node < size(); ++node) raise(node, other[node]);
   }
-  // Has everything that `other` counts. Both are of one cluster.
+  // Returns whether every entry is at least that of `other`, which must have the same size.
   bool covers(const VectorClock& other) const {
     return std::ranges::equal(counts_, other.counts_, std::ranges::greater_equal());
   }
@@ -60,7 +59,7 @@ class VectorClock {
   std::string to_string() const { return to_value().to_string(); }
   std::uint64_t digest() const { return field_digest(counts_); }
   Value to_value() const { return field_value(counts_); }
-  // Nothing when the value is no list of counts.
+  // Returns nullopt if the value is not a list of counts.
   static std::optional<VectorClock> from_value(const Value& value) {
     auto counts = field_from<std::vector<Sequence>>(value, 0, largest_number);
     if (!counts) return std::nullopt;
@@ -79,55 +78,55 @@ class VectorClock {
 
 namespace faultrig::causal_kv {
 
-using Stamp = std::int64_t;  // from 1
+using Stamp = std::int64_t;  // a Lamport timestamp, from 1
 
 // The numbers are on the disk and in messages.
 enum class WriteKind : std::uint8_t {
-  put = 0,      // `value` into the register `key`
-  element = 1,  // `value` into the set
-  delta = 2,    // `value`, a whole number, to the counter
-  id = 3,       // nothing but its number, which no other write of its node has
+  put = 0,      // writes `value` to the register `key`
+  element = 1,  // adds `value` to the set
+  delta = 2,    // adds the integer `value` to the counter
+  id = 3,       // only uses up a sequence number, to generate a unique id
 };
-// Whether a write of this kind may have this value.
+// Returns whether `value` is valid for a write of this kind.
 bool is_content(WriteKind kind, const Value& value);
 
 struct Write {
   NodeIndex origin = 0;
   Sequence sequence = 0;
   Stamp stamp = 0;
-  VectorClock after;  // of the origin itself: sequence - 1
+  VectorClock after;  // causal dependencies; the origin's own entry is sequence - 1
   Value key;
   Value value;
   WriteKind kind = WriteKind::put;
-  std::uint64_t digest = 0;   // of all of the above, made once
-  std::uint64_t content = 0;  // of kind, key and value
-  std::size_t size = 0;       // about its bytes
+  std::uint64_t digest = 0;   // cached hash of the fields above
+  std::uint64_t content = 0;  // cached hash of kind, key and value
+  std::size_t size = 0;       // approximate size in bytes
 
   Write(NodeIndex by, Sequence number, Stamp time, VectorClock dependencies, Value what,
         Value contents, WriteKind what_kind = WriteKind::put);
 };
 
-// Immutable: one object in logs, messages and stores.
+// Writes are immutable, so logs, messages and stores share one object.
 using SharedWrite = std::shared_ptr<const Write>;
 
 bool wins_over(const Write& one, const Write& other);
 
-// What a client gets for a write of kind `id`.
+// Returns the id that a client gets for a write of kind `id`.
 std::string unique_id(std::string_view node, Sequence sequence);
 
 // What a request of a client changes. The bodies are Maelstrom's: write {key, value} (lin-kv); add
 // {element} (g-set); add {delta} (g-counter and pn-counter); generate (unique-ids).
 struct Change {
   WriteKind kind = WriteKind::put;
-  Value key = {};    // of a put
-  Value value = {};  // of an id: none
+  Value key = {};    // set only for a put
+  Value value = {};  // nil for an id
 };
-// Nothing for a read, and for what is not well-formed.
+// Parses a client's request. Returns nullopt for a read or a malformed request.
 std::optional<Change> change_in(const Value& request);
 
-// [origin, sequence, stamp, after, key, value], and behind them the kind when it is not a put
+// Returns [origin, sequence, stamp, after, key, value], followed by the kind unless it is a put.
 Value to_value(const Write& write);
-// Nothing when the value is not that of a write; of how many nodes its cluster is, `after` says.
+// Decodes a write, or returns null. The cluster's size is taken from the length of `after`.
 SharedWrite write_from_value(const Value& value);
 
 }  // namespace faultrig::causal_kv

@@ -1,11 +1,17 @@
-// One node of a key-value store whose servers stand in a chain. The head orders the writes and
-// hands them on; each server passes on what is on its disk; and the tail answers. What the tail
-// has, all have, so it also answers reads, alone, once the master has said that it still is the
-// tail.
+// A key-value store with chain replication. The head orders the updates, each server forwards them
+// once they are durable, and the tail replies. Every server has what the tail has, so the tail also
+// answers queries, after the master has confirmed that it is still the tail. With `craq`, every
+// server answers queries for keys whose latest version is clean.
 //
-// With `craq` every server of the chain answers reads of keys whose last write it knows to be done.
+// The first node is the master. Any node accepts requests and forwards them.
 //
-// The first node is the master. Any node takes requests and hands them on.
+// Messages:
+// - ping -> viewed: a server's heartbeat, and the current chain
+// - ask -> answered: a client's request, forwarded to the head or the tail
+// - updates -> got: entries for the successor, and how many it has on disk
+// - check -> checked: whether the tail is still the tail
+// - complete: the joining server has caught up
+// - committed: with `craq`, the tail announces how many entries are committed
 //
 // Source: van Renesse and Schneider, "Chain Replication for Supporting High Throughput and
 // Availability" (2004); Terrace and Freedman, "Object Storage on CRAQ" (2009).
@@ -29,15 +35,6 @@
 #include "targets/kit/registers.hpp"
 
 namespace faultrig::chain_kv {
-
-// What chain_kv nodes say to each other and write to their disks.
-//
-//   ping -> viewed       a server is alive; who belongs to the chain
-//   ask -> answered      a client's request, handed on to the head or the tail
-//   updates -> got       entries for the next server; how many are on its disk
-//   check -> checked     whether a tail still is one
-//   complete             the server that joins has everything
-//   committed            from the tail to all, where all serve reads: so many entries are done
 
 inline constexpr Place nobody = -1;
 
@@ -138,10 +135,9 @@ struct Emptied {
 };
 using Record = std::variant<Entry, Emptied, View>;
 
-// Who belongs to the chain: rules without I/O. Each member has all that those behind it have, so
-// any that is left can go on alone, and the dead are simply left out. A server that comes back
-// joins behind the tail once it has everything.
-
+// Manages the chain's membership, without I/O. Each server has everything that its successors have,
+// so failed servers are simply removed, and any survivor can continue alone. A recovered server
+// joins after the tail once it has caught up.
 class Master {
  public:
   // After a restart everybody gets time to be heard.
@@ -286,7 +282,7 @@ View Master::with_new_tail(View view) {
   return view;
 }
 
-// A server in the chain, or on its way into it.
+// --- a server that is in the chain or joining it ---
 
 Place ChainNode::before() const {
   if (view_.joining == place()) return view_.chain.empty() ? nobody : view_.chain.back();
@@ -455,7 +451,7 @@ void ChainNode::read_if_clean(const Ask& ask) {
   tell(place(), Answered{ask.id, Value(carry_out(values_, ask.body))});
 }
 
-// chain_kv for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<ChainNode>("chain_kv", config_options(), bugs_named);

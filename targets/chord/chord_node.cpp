@@ -1,12 +1,19 @@
-// A hash ring on which nodes find the owner of a key in few steps, though each knows few others:
-// the next ones on the ring, and fingers to nodes at half of the ring, a quarter, an eighth ...
+// Chord: a node finds a key's successor in a few hops, although it knows only its successor list
+// and its fingers, which point a half, a quarter, an eighth ... of the way around the ring.
 //
-// Again and again a node asks its successor who is around it. So it learns of nodes that have come
-// in between, and of those behind when the successor dies. Now and then it looks for its own place
-// through any other node, so rings that a partition has made grow together again.
+// To stabilize, a node periodically asks its successor for its neighbours. It thus learns of nodes
+// that have joined in between, and of replacements for a failed successor. It also looks up its own
+// id through an arbitrary node now and then, so that rings split by a partition merge again.
 //
-// A value never changes. Its owner gives copies to the next nodes before it answers, and hands it
-// on when another node has become the owner.
+// Values are immutable. The owner replicates a value to its successors before it replies, and
+// transfers it when another node becomes the owner.
+//
+// Messages:
+// - step -> next: one hop of a lookup
+// - neighbours -> known: stabilize and notify
+// - fetch -> found: reads a key
+// - store -> stored: a value for its owner or a replica
+// - copies: values for a node that may have joined later
 //
 // Source: Stoica et al., "Chord: A Scalable Peer-to-peer Lookup Service for Internet Applications"
 // (2001); Zave, "Reasoning about Identifier Spaces: How to Make Chord Correct" (2017).
@@ -29,14 +36,6 @@
 #include "targets/kit/option_checks.hpp"
 
 namespace faultrig::chord {
-
-// What chord nodes say to each other and write to their disks.
-//
-//   step -> next               on the way to the owner of a position
-//   neighbours -> known        a node asks its successor who is around it, and shows itself
-//   fetch -> found             what is stored under a key
-//   store -> stored            a value for its owner, or a copy
-//   copies                     values for a node that may have come later
 
 inline constexpr Place nobody = -1;
 
@@ -175,7 +174,7 @@ constexpr int own_place = ring_bits;    // in place of a finger
 
 }  // namespace
 
-// Values: where they lie, and who gets them next.
+// --- storing and transferring values ---
 
 void ChordNode::on_request(const Message& request) {
   const std::string type = request.body.string_or("type", "");
@@ -286,7 +285,7 @@ void ChordNode::handle(Place from, const Copies& copies) {
   }
 }
 
-// chord for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<ChordNode>("chord", config_options(), bugs_named);

@@ -1,5 +1,5 @@
-// Places on the ring, as rules without I/O. Nodes and keys have positions; a key belongs to the
-// first node at or behind its own.
+// Chord's identifier circle. Nodes and keys are hashed to positions on it, and a key belongs to its
+// successor: the first node at or after the key's position.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +17,8 @@ Position position_of(const Thing& thing) {
   return static_cast<Position>(stable_hash(thing) % ring_size);
 }
 
-// Whether one comes to `it` on the way from `from` to `to`: behind the one, not behind the other.
-// From a position to itself lies the whole ring.
+// Returns whether `it` lies in the clockwise interval (from, to]. If `from` equals `to`, the
+// interval is the whole circle.
 inline bool is_between(Position from, Position it, Position to) {
   const auto way = [&](Position there) {
     const Position length = (there - from + ring_size) % ring_size;

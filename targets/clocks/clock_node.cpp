@@ -1,14 +1,14 @@
-// Nodes that stamp events with three clocks, so that a stamp tells what came before it: Lamport's
-// clock orders causes before effects, the vector clock also says when two events know nothing of
-// each other, and the hybrid clock does the first with numbers close to the time of day.
+// Nodes that timestamp events with three clocks. A Lamport clock orders causes before effects, a
+// vector clock also detects concurrent events, and a hybrid logical clock (HLC) is a Lamport clock
+// that stays close to physical time.
 //
-// A client's request is an event here, which follows the one that its stamp names. The node sends
-// its stamp to a random peer, whose arrival is an event there, and so is the answer here.
+// A client's request is an event that happens after the timestamp that it carries. The node sends
+// its timestamp to a random peer. Receiving that message and receiving its reply are events too.
 //
-// Stamps are on the disk before anybody sees them, so clocks go on after a restart. A stamp from
-// further ahead than `offset_ms` is refused: one wrong clock would carry all others away.
+// Timestamps are durable before they are visible, so the clocks survive a restart. A timestamp more
+// than `offset_ms` ahead is rejected, or one bad clock would drag all others along.
 //
-// A node also tells the time of the first node's clock, as an interval that surely has it.
+// A node also serves TrueTime intervals.
 //
 // Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978);
 // Mattern, "Virtual Time and Global States" (1989); Kulkarni et al., "Logical Physical Clocks"
@@ -106,11 +106,10 @@ constexpr TimerId tick = 1;
 
 }  // namespace
 
-// What time it is, as an interval. The true time is that of the first node's monotonic clock. The
-// others ask for it when clients ask them, and answer at once by what they have heard before.
+// Replies with a TrueTime interval. The true time is the first node's monotonic clock. Other nodes
+// poll it when a client asks, but reply at once from their earlier samples.
 //
 // Source: Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012), section 3.
-
 void ClockNode::tell_time(const Message& request) {
   TimeInterval interval{now().count(), now().count()};
   if (place() != 0) {
@@ -141,7 +140,7 @@ void ClockNode::handle(Place, const TimeAnswer& told) {
   true_time_.learn(bugs_.has(Bug::truetime_no_round_trip) ? own : told.asked, own, told.time);
 }
 
-// clocks for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<ClockNode>("clocks", config_options(), bugs_named);

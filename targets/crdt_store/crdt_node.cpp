@@ -1,3 +1,10 @@
+// Op-based replication runs over causal broadcast, so a removal never arrives before what it
+// removes, and needs no tombstone. Lost operations are fetched later.
+//
+// State-based replication sends each peer the merged deltas that it has not acknowledged, or the
+// full state if nothing is known about the peer.
+//
+// Any replica serves clients: reads at once, and updates when they are durable.
 #include "targets/crdt_store/crdt_node.hpp"
 
 #include <fmt/format.h>
@@ -88,9 +95,7 @@ void CrdtNode::take(const LogRecord& record) {
   }
 }
 
-// Replication by operation, over causal broadcast: every node applies every operation once, after
-// all that it comes after, so a removal never meets what it removes too early and needs no trace of
-// it. An operation goes to all at once; what was lost on the way is asked for later.
+// --- op-based replication ---
 
 void CrdtNode::begin_operation(Update update, const Message& request) {
   const std::int64_t number = ++delivered_[place()];
@@ -173,8 +178,7 @@ void CrdtNode::apply(const Operation& operation) {
   }
 }
 
-// Replication by state: every change is a small state, and a peer is sent all those together that
-// it has not acknowledged. An unknown node gets everything.
+// --- state-based replication ---
 
 Objects CrdtNode::delta_of(const Update& update) {
   Objects delta;
@@ -249,7 +253,7 @@ void CrdtNode::handle(Place from, const Ack& message) {
   if (message.number >= first_ && message.number <= last_) acked = std::max(acked, message.number);
 }
 
-// Client requests: answered by whichever node is asked, a read at once, an update when it is safe.
+// --- client requests ---
 
 void CrdtNode::on_request(const Message& message) {
   const Value body = with_subject(message.body, keyless_subject(config_.workload));

@@ -1,11 +1,12 @@
-// One member of a cluster that keeps replicated data types: a counter, a set that only grows,
-// registers that can be deleted, and sets with removal. Every node serves from what it has, cut off
-// or not, and in the end all have the same.
+// One replica of a store of CRDTs: a counter, a grow-only set, deletable registers and OR-sets.
+// Every replica serves requests from its local state, even during a partition, and all converge.
 //
-// Whatever changes a node, from a client or from a peer, takes one way: it waits for the disk, and
-// only then is it shown, acknowledged and sent on. So no other node can have more of this one's
-// counter than its next life will remember. The methods live in files by topic: client_requests,
-// by_state, by_operation.
+// Every update, from a client or a peer, is made durable before it is visible, acknowledged or
+// propagated. So no peer can know a higher count for this replica than it recovers after a restart.
+//
+// State-based replication sends State, which the peer answers with Ack once it is durable. Op-based
+// replication broadcasts each operation as `News`. To repair losses, a replica sends its vector
+// clock as Digest and gets Missing back.
 #pragma once
 
 #include <optional>
@@ -19,17 +20,13 @@
 
 namespace faultrig::crdt_store {
 
-// What crdt_store nodes say to each other and write to their disks.
-//
-// By state: State is answered by Ack once it is safe, so that a sender knows what its peer has. By
-// operation: News of an operation goes to all; Digest says what a node has, and Missing answers
-// with what it lacks.
-
+// In order: add to the counter, add to the G-set, add to an OR-set, write a register, delete a key.
 enum class Action : std::int64_t { count, insert, put, write, erase };
 
-// What a client wants, and what of the present it takes away.
+// A client's update. `removed` has the tags of the elements or versions that it observed and
+// removes.
 struct Update {
-  std::int64_t action = 0;  // of the enumeration
+  std::int64_t action = 0;  // an Action
   Value key;
   Value value;
   std::set<Tag> removed;
@@ -39,21 +36,22 @@ struct Update {
   bool is(Action one) const { return action == static_cast<std::int64_t>(one); }
 };
 
-// An update on its way to all nodes, each of which applies it once, after all that it comes after.
+// An update in op-based replication. Every replica applies it once, in causal order.
 struct Operation {
   static constexpr std::string_view type = "operation";
   Tag tag;
   std::int64_t stamp = 0;
-  Slots after;  // how many operations of each node had been delivered to its own
+  Slots after;  // causal dependencies: the origin's vector clock
   Update update;
   static constexpr auto fields =
       std::tuple(field("after", &Operation::after), field("stamp", &Operation::stamp),
                  field("tag", &Operation::tag), field("update", &Operation::update));
 };
 
+// The sender's full state, or the merged deltas that the receiver has not acknowledged.
 struct State {
   static constexpr std::string_view type = "state";
-  std::int64_t number = 0;  // of the sender's latest change in it
+  std::int64_t number = 0;  // the sequence number of the latest delta included
   Objects objects;
   static constexpr auto fields =
       std::tuple(field("number", &State::number), field("objects", &State::objects));
@@ -82,10 +80,11 @@ struct Missing {
 using PeerMessage = std::variant<State, Ack, News, Digest, Missing>;
 using LogRecord = std::variant<Objects, Operation>;
 
-struct Waiting {  // for a record to be safe
+// Whom to acknowledge once a log record is durable: a client, or a peer that sent a State.
+struct Waiting {
   std::optional<Message> request = std::nullopt;
-  Place peer = 0;           // that sent a state ...
-  std::int64_t number = 0;  // ... of this number; 0: none did
+  Place peer = 0;
+  std::int64_t number = 0;  // the number of that State; 0 if there was none
 };
 
 class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Waiting> {
@@ -93,7 +92,7 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Wait
   explicit CrdtNode(Config config = {}, BugSet bugs = {});
   std::string describe() const override;
 
-  // What clients are shown.
+  // Returns the state that clients see.
   const Objects& objects() const { return objects_; }
 
  private:
@@ -109,14 +108,14 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Wait
   void read(const Message& request, const Value& body);
   std::optional<Update> update_in(const Value& body) const;
 
-  // By state
+  // State-based replication
   Objects delta_of(const Update& update);
   void take_delta(const Objects& delta);
   void send_state(Place peer);
   void handle(Place from, const State& message);
   void handle(Place from, const Ack& message);
 
-  // By operation
+  // Op-based replication
   void begin_operation(Update update, const Message& request);
   void handle(Place from, const News& message);
   void handle(Place from, const Digest& message);
@@ -128,23 +127,23 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Wait
   Config config_;
   BugSet bugs_;
 
-  Objects objects_;         // safe and shown
-  std::int64_t stamp_ = 0;  // the greatest seen
-  Place turn_ = 0;
+  Objects objects_;         // durable and visible
+  std::int64_t stamp_ = 0;  // the highest timestamp seen
+  Place turn_ = 0;          // the last peer contacted, in round-robin order
 
-  // By state.
-  std::int64_t updates_ = 0;  // own ones, for tags
-  std::int64_t up_ = 0;       // own slots with what is not safe yet
-  std::int64_t down_ = 0;
-  std::int64_t first_ = 0;  // changes of this life are numbered from here
+  // State-based replication.
+  std::int64_t updates_ = 0;  // counts local additions, to make unique tags
+  std::int64_t up_ = 0;       // local increments, including those not yet durable
+  std::int64_t down_ = 0;     // the same for decrements
+  std::int64_t first_ = 0;    // this incarnation's deltas are numbered from here
   std::int64_t last_ = 0;
-  std::map<std::int64_t, Objects> changes_;  // by number; some peer may lack them
-  std::vector<std::int64_t> acked_;          // by peer; 0 while nothing is known of it
+  std::map<std::int64_t, Objects> changes_;  // deltas that some peer may lack, by number
+  std::vector<std::int64_t> acked_;          // by peer; 0 before its first Ack
 
-  // By operation.
-  Slots delivered_;                                     // also what is not safe yet
-  std::map<Place, std::vector<Operation>> operations_;  // safe ones
-  std::map<Tag, Operation> early_;                      // come before what they come after
+  // Op-based replication.
+  Slots delivered_;                                     // includes operations not yet durable
+  std::map<Place, std::vector<Operation>> operations_;  // durable operations, by origin
+  std::map<Tag, Operation> early_;                      // buffered until deliverable
 };
 
 }  // namespace faultrig::crdt_store

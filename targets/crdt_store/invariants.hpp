@@ -1,11 +1,11 @@
-// What crdt_store nodes promise each other, seen from outside after every step.
+// The invariants of a crdt_store cluster, checked after every step.
 //
-//   owner-counts   no node has more in somebody's slot of the counter than that node itself
-//   nothing-lost   what a node has shown of the growing set and of the deleted keys it shows again,
-//                  also after a restart
+// - owner-counts: no replica has a higher count for another replica than that replica itself.
+// - nothing-lost: G-set elements and deletions that were visible stay visible, even after a
+//   restart.
 //
-// The first holds of nodes that run: who is down may have more on its disk. Cost: linear in the
-// number of nodes.
+// The first is checked only between running nodes, since one that is down may have more on its
+// disk. Cost: linear in the number of nodes.
 #pragma once
 
 #include <map>

@@ -1,7 +1,7 @@
-// What a crdt_store node keeps: replicated data types, whose states merge in any order, any number
-// of times, to the same (Shapiro, Preguica, Baquero, Zawirski, "A comprehensive study of Convergent
-// and Commutative Replicated Data Types", 2011, section 3). A change is a small state of the same
-// kind, a delta (Almeida, Shoker, Baquero, "Delta state replicated data types", 2018).
+// The state-based CRDTs of crdt_store. Merging is commutative, associative and idempotent (Shapiro,
+// Preguica, Baquero, Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data
+// Types", 2011, section 3). An update is a small state of the same type, called a delta (Almeida,
+// Shoker, Baquero, "Delta state replicated data types", 2018).
 #pragma once
 
 #include <cstdint>
@@ -15,9 +15,10 @@
 
 namespace faultrig::crdt_store {
 
-using Slots = std::map<Place, std::int64_t>;  // what each node has counted; each changes its own
-using Tag = std::pair<Place, std::int64_t>;   // an update: who made it, and its number there
+using Slots = std::map<Place, std::int64_t>;  // a count per replica; each changes only its own
+using Tag = std::pair<Place, std::int64_t>;   // identifies an update: its origin and its number
 
+// Returns that replica's count, or 0 if it has none.
 std::int64_t slot(const Slots& slots, Place place);
 
 // A PN-counter: two counters that only grow.
@@ -31,17 +32,17 @@ struct Counter {
 
 struct Version {
   Value value;
-  Tag written;  // its number is a stamp above all that its writer had seen
-  Slots seen;   // the latest stamp of each node that it comes after
+  Tag written;  // the writer and its Lamport timestamp
+  Slots seen;   // version vector: the latest timestamp observed from each replica
   static constexpr auto fields =
       std::tuple(field("seen", &Version::seen), field("value", &Version::value),
                  field("written", &Version::written));
 };
-// As a last-writer-wins register it holds one version, as a multi-value register all that do not
-// know of each other; the greatest stamp is last, equal ones by node.
+// An LWW-register holds one version, and a multi-value register holds all concurrent ones. They are
+// sorted by timestamp, then by replica.
 using Register = std::vector<Version>;
 
-// An OR-set: a removal takes away what it has seen, and an addition beside it stays.
+// An observed-remove set: a removal affects only the tags it has seen, so a concurrent add wins.
 struct Bag {
   std::map<Tag, Value> present;
   std::set<Tag> removed;
@@ -54,7 +55,7 @@ struct Objects {
   Counter counter;
   std::set<Value> elements;  // a G-set
   std::map<Value, Register> registers;
-  std::set<Value> deleted;  // with it their keys are a 2P-set: what is in here never comes back
+  std::set<Value> deleted;  // tombstones: register keys form a 2P-set, so they never come back
   std::map<Value, Bag> bags;
   static constexpr auto fields =
       std::tuple(field("bags", &Objects::bags), field("counter", &Objects::counter),
@@ -71,7 +72,7 @@ struct MergeRules {
 };
 
 void merge(Objects& mine, const Objects& theirs, const MergeRules& rules);
-// The part of `theirs` that would change `mine`.
+// Returns the part of `theirs` that would change `mine` in a merge.
 Objects news_in(const Objects& theirs, const Objects& mine, const MergeRules& rules);
 
 }  // namespace faultrig::crdt_store

@@ -1,7 +1,7 @@
-// A text that merges, as rules without I/O: a replicated growable array. Each word has a name that
-// never changes, and is put behind the word that its author saw to its left. Words behind the same
-// one stand newest first. An erased word stays as a tombstone, since others may still write behind
-// it. Cost: an edit is linear in all words that there ever were.
+// A replicated growable array (RGA) of words, without I/O. Each word has a permanent id, and is
+// inserted after the word that its author saw to its left. Words inserted after the same word are
+// ordered newest first. A deleted word stays as a tombstone, since others may still insert after
+// it. Cost: an edit is linear in the number of words ever inserted.
 //
 // Source: Roh, Jeon, Kim, Lee, "Replicated abstract data types: Building blocks for collaborative
 // applications" (2011).
@@ -18,17 +18,16 @@
 
 namespace faultrig::crdt_text {
 
-using WordName = std::pair<std::int64_t, std::int64_t>;  // a Lamport stamp, and the author
+using WordName = std::pair<std::int64_t, std::int64_t>;  // Lamport timestamp and author
 inline constexpr WordName beginning{0, 0};
 
-// Puts words behind `at`, each behind the one before and with the next stamp. Without words it
-// erases `at`.
+// Inserts `words` after `at`, with consecutive timestamps. If `words` is empty, deletes `at`.
 struct Edit {
   static constexpr std::string_view type = "edit";
   std::int64_t author = 0;
-  std::int64_t number = 0;  // among the edits of its author, from 1
+  std::int64_t number = 0;  // the author's sequence number, from 1
   WordName at;
-  std::int64_t index = 0;  // the words that its author saw before it
+  std::int64_t index = 0;  // how many words its author saw before it
   std::int64_t stamp = 0;
   std::vector<std::string> words;
   static constexpr auto fields =
@@ -40,13 +39,13 @@ struct Edit {
 class Sequence {
  public:
   explicit Sequence(BugSet bugs = {}) : bugs_(bugs) {}
-  // An edit may be applied once what it names is there.
+  // Returns whether the word is known. An edit may be applied once its `at` is.
   bool has(const WordName& name) const;
   void apply(const Edit& edit);
 
   std::vector<std::string> text() const;
-  // The name of the word with that number among those that are not erased, from 1. The last word's
-  // where there are fewer, and `beginning` for 0.
+  // Returns the id of the index-th visible word, counting from 1. Returns the last word's id if
+  // there are fewer, and `beginning` for 0.
   WordName name_at(std::int64_t index) const;
 
  private:

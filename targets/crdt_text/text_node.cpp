@@ -1,7 +1,6 @@
-// One copy of a text that everybody edits, cut off or not. An edit goes to the disk, then to the
-// client and to all other nodes. A node takes the edits of each author in their order, and only
-// when it has the word that they name. What it misses it gets from the others, which it asks in
-// turn.
+// One replica of a shared text, which can be edited even during a partition. An edit is made
+// durable, and then acknowledged and broadcast. A replica applies each author's edits in order, and
+// only once it has the word that they refer to. It polls its peers in turn for missing edits.
 #include <algorithm>
 #include <string>
 #include <tuple>
@@ -62,7 +61,7 @@ constexpr std::size_t max_sent = 200;
 
 }  // namespace
 
-// crdt_text for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<TextNode>("crdt_text", config_options(), bugs_named);

@@ -1,11 +1,11 @@
-// One member of a Dynamo-style key-value store: any node serves any client, coordinates its request
-// with the N owners of the key and answers when R have answered or W have stored. The methods live
-// in files by phase.
+// One node of a Dynamo-style key-value store. Any node can coordinate a request: it contacts the
+// key's N owners (the top of the preference list), and replies when R have answered a read or W
+// have stored a write. Each phase of the protocol has one source file.
 //
 // Source: DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store" (SOSP 2007).
 //
-// A node talks to itself as to the others (a Fetch, a Store), so that there is one way for all;
-// what it says to itself is heard before the step ends. Answers tell only what the disk has.
+// A node sends Fetch and Store to itself as to any other replica, so there is one code path. Such
+// messages are handled before the step ends. Replies contain only durable data.
 #pragma once
 
 #include <algorithm>
@@ -27,40 +27,37 @@
 
 namespace faultrig::dynamo {
 
-// The options of a dynamo node: the numbers from its manifest, and those that are words.
-
-// Who may stand for an owner of a key that cannot be reached.
+// Whether other nodes may stand in for an unreachable owner of a key.
 enum class Quorum {
-  sloppy,  // the next nodes of the ring, with a hint for whom they keep the
-           // write
-  strict,  // nobody: R and W owners, or no answer
+  sloppy,  // the next nodes on the ring do, and keep the write as a hint for the owner
+  strict,  // none do: a request fails without R or W owners
 };
 
+// The manifest's numeric options, plus those whose values are names.
 struct DynamoConfig : Config {
   Conflict conflict = Conflict::lww;
   Quorum quorum = Quorum::sloppy;
 };
 
-// False when it is no option that is a word. Throws UsageError for a word that it does not know.
+// Sets the option `conflict` or `quorum`, and returns false for any other `name`. Throws UsageError
+// for an unknown value.
 inline bool set_word(DynamoConfig& to, const std::string& name, const Value& word) {
   if (name == "conflict") choose(to.conflict, "conflict rule", word, {"siblings", "lww", "merge"});
   if (name == "quorum") choose(to.quorum, "kind of quorum", word, {"sloppy", "strict"});
   return name == "conflict" || name == "quorum";
 }
 
-// One request of a client, from its arrival at the node that coordinates it until nothing more is
-// to be done for it. A read asks the owners and answers from what they have; a write (put, add or
-// delete) first asks them what there is, where the client has not said what it has seen, and then
-// has its version stored.
-
+// The type of a client request.
 enum class Kind { read, put, add, erase };
 
+// The coordinator's state for one client request. A read fetches from the owners and reconciles
+// their versions. A write (put, add or delete) first fetches too, unless the client's context
+// suffices, and then stores its new version.
 struct Operation {
   enum class Phase {
     fetching,
     storing,  // a version is on its way to the owners
-    closing,  // the client has its answer; the others are still brought up to
-              // date
+    closing,  // the client has its reply; the remaining replicas are being updated
   };
 
   std::int64_t id = 0;
@@ -68,29 +65,29 @@ struct Operation {
   Message request;
   Value key;
   Phase phase = Phase::fetching;
-  std::vector<NodeIndex> owners;  // by the ring at its beginning
-  std::vector<NodeIndex> others;  // in the order in which they stand in
-  NodeTime next_look{};           // then whoever was silent is asked again, or replaced
-  NodeTime give_up{};
-  int looks = 0;  // so often that was done
+  std::vector<NodeIndex> owners;  // according to the ring when the request arrived
+  std::vector<NodeIndex> others;  // the rest of the preference list, in order
+  NodeTime next_look{};           // when silent nodes are next retried or replaced
+  NodeTime give_up{};             // the request's deadline
+  int looks = 0;                  // the number of retries so far
 
-  // What the nodes have said that they have, and all of it together.
+  // The versions that each node returned, and their merge.
   std::map<NodeIndex, Versions> answers;
   Versions result;
 
-  Stamp hint_stamp = 0;  // of this node's newest hint of the key when it began; only if traced
+  Stamp hint_stamp = 0;  // the timestamp of the key's newest local hint on arrival; only if traced
 
-  Context seen;  // by whoever writes: the client, or the nodes that have answered
+  Context seen;  // the write's context, from the client or from the fetched versions
 
-  // What is to be stored, by a write or by a read that found nodes behind.
+  // The versions to store, for a write or a read repair.
   Versions outgoing;
-  std::set<NodeIndex> stored;    // who has it, safe
+  std::set<NodeIndex> stored;    // nodes on which they are durable
   std::set<NodeIndex> hinted;    // owners for whom this node keeps a hint
-  std::set<NodeIndex> repaired;  // to whom a read has sent what they lacked
-  std::size_t stand_ins = 0;     // so many of the others were asked to keep a hint
+  std::set<NodeIndex> repaired;  // nodes that were sent a read repair
+  std::size_t stand_ins = 0;     // the index in `others` of the next node to ask to keep a hint
 
   bool is_owner(NodeIndex node) const { return std::ranges::find(owners, node) != owners.end(); }
-  // Owners that `known`, a set or a map, does not have.
+  // Returns the owners that are not in `known`, which is a set or a map.
   template <typename Known>
   std::vector<NodeIndex> owners_without(const Known& known) const {
     std::vector<NodeIndex> rest = owners;
@@ -103,15 +100,15 @@ using std::chrono::milliseconds;
 
 inline constexpr TimerId sync_timer = 1;
 inline constexpr TimerId handoff_timer = 2;
-inline constexpr TimerId look_timer = 3;  // after requests that wait
+inline constexpr TimerId look_timer = 3;  // retries and expires pending requests
 
-// What a node did in its last step.
+// What a node did in its last step, for the invariants.
 struct Deeds {
   bool has_started = false;
-  std::vector<Value> changed;       // keys of which the disk has something else now
-  std::vector<Message> begun;       // requests
-  std::vector<Operation> made;      // that made a version
-  std::vector<Operation> answered;  // with success
+  std::vector<Value> changed;       // keys whose durable versions changed
+  std::vector<Message> begun;       // requests that it began to coordinate
+  std::vector<Operation> made;      // writes that created a version
+  std::vector<Operation> answered;  // requests that it answered successfully
 };
 
 class DynamoNode final : public Node {
@@ -127,29 +124,31 @@ class DynamoNode final : public Node {
   NodeIndex index() const { return self_; }
   const std::vector<NodeName>& nodes() const { return nodes_; }
   const Kept& kept() const { return kept_; }
-  // The owners by the ring as this node knows it.
+  // Returns the first N nodes of the key's preference list, in this node's view of the ring.
   std::vector<NodeIndex> owners_of(const Value& key) const;
-  // Everybody is one while nobody is a member: what a node has stays there until somebody joins.
+  // While the ring is empty, every node counts as an owner, so data stays put until a node joins.
   bool is_owner(NodeIndex node, const Value& key) const;
   const Deeds& deeds() const { return deeds_; }
 
  private:
-  struct Waiter {  // for a write of the disk
+  struct Waiter {  // a message that waits for the disk write `batch`
     PersistId batch = 0;
     NodeIndex to = 0;
     PeerMessage message;
   };
-  // A tombstone on its way to be forgotten: everybody is asked twice, a grace period apart.
+  // The garbage collection of one tombstone. All nodes must confirm it twice, a grace period apart.
   struct Grave {
     std::uint64_t digest = 0;
-    NodeTime due{};  // when the next round of questions begins
-    int rounds = 0;  // that are over
+    NodeTime due{};  // when to ask for confirmations next
+    int rounds = 0;  // completed rounds
     std::set<NodeIndex> confirmed = {};
-    std::int64_t asked = 0;  // id of the questions of this round; 0 before it
+    std::int64_t asked = 0;  // the request id of the current round; 0 before it starts
   };
 
   void on_start(const Start& start);
+  // Starts a new incarnation from the recovered state.
   void begin_life();
+  // Rebuilds the ring and the Merkle trees for the current membership.
   void use_ring();
   void on_message(const MessageReceived& received);
   void send(NodeIndex to, PeerMessage message);
@@ -157,8 +156,9 @@ class DynamoNode final : public Node {
 
   // client_requests.cpp
   void on_client_request(const Message& request);
+  // Returns why the request is malformed, or an empty string.
   std::string problem_of(const Value& body, const std::string& type) const;
-  // Nothing when there is one that is wrong.
+  // Returns the request's context: empty if it has none, and nullopt if it is invalid.
   static std::optional<Context> context_in(const Value& body);
   void change_members(const Message& request, bool joins);
   void answer(Operation& operation);
@@ -167,7 +167,7 @@ class DynamoNode final : public Node {
 
   // coordination.cpp
   void begin(Kind kind, const Message& request);
-  // Those that have not answered.
+  // Sends Fetch to those of `nodes` that have not replied yet.
   void ask(const Operation& operation, const std::vector<NodeIndex>& nodes);
   void handle(NodeIndex from, const Fetched& message);
   void on_fetched(Operation& operation);
@@ -183,9 +183,10 @@ class DynamoNode final : public Node {
   void trace_version(const Operation& write, const Version& version);
   void trace_read(const Operation& read);
 
-  // patience.cpp
+  // patience.cpp: retries and timeouts
   void on_look_timer();
   void set_look_timer();
+  // Retries or replaces the nodes that have not replied, or fails the request after its deadline.
   void look_again(Operation& operation);
   void replace_silent_owners(Operation& operation);
   bool is_over(const Operation& operation) const;
@@ -193,16 +194,20 @@ class DynamoNode final : public Node {
   // replica.cpp
   void handle(NodeIndex from, const Fetch& message);
   void handle(NodeIndex from, const Store& message);
-  // Merges into what this node has; gives the write of the disk after which it is safe.
+  // Merges versions into the local replica, or into hints if this node does not own the key.
+  // Returns the disk write that will make them durable.
   PersistId take_in(const Value& key, const Versions& versions, NodeIndex from);
   PersistId merge_into(const Slot& slot, const Versions& versions);
   Versions merged(const Versions& one, const Versions& other) const;
+  // Returns `versions` without tombstones that were already collected, and tells `from` about
+  // those.
   Versions without_remains(const Value& key, const Versions& versions, NodeIndex from);
   PersistId set(const Slot& slot, Versions versions);
-  // Everything that was changed so far is safe with this write.
+  // Returns the disk write that will make all changes so far durable.
   PersistId all_safe_with() const { return dirty_.empty() ? written_ : written_ + 1; }
   void send_when_safe(PersistId batch, NodeIndex to, PeerMessage message);
   void write_out();
+  // Encodes the whole state, or only what has changed if `all` is false.
   std::string records(bool all) const;
   void on_persisted(PersistId id);
 
@@ -210,7 +215,9 @@ class DynamoNode final : public Node {
   void on_handoff_timer();
   void on_delivered(const std::pair<Slot, std::uint64_t>& delivery);
   void handle(NodeIndex from, const MembersAre& message);
+  // Hands over the copies whose owners have changed.
   void move_misplaced();
+  // Stores the versions as hints for the key's owners, or directly if this node is one.
   void hand_over(const Value& key, const Versions& versions);
 
   // anti_entropy.cpp
@@ -221,13 +228,15 @@ class DynamoNode final : public Node {
   void update_trees(const Value& key, const Versions& before, const Versions& after);
 
   // tombstones.cpp
-  void watch_grave(const Value& key, const Versions& versions);
+  void watch_grave(const Value& key, const Versions& versions);  // schedules or cancels collection
+  // Asks for confirmation of the tombstones that are due, and collects the confirmed ones.
   void visit_graves();
   void ask_about(const Value& key, Grave& grave);
   void handle(NodeIndex from, const Entomb& message);
   void handle(NodeIndex from, const Entombed& message);
   void handle(NodeIndex from, const Collected& message);
   void forget(const Value& key, const Versions& tombstone);
+  // Returns whether this node is coordinating a request for the key.
   bool is_busy_with(const Value& key) const;
 
   DynamoConfig config_;
@@ -236,8 +245,8 @@ class DynamoNode final : public Node {
   std::vector<NodeName> nodes_;
   Kept kept_;
   Ring ring_;
-  std::int64_t last_id_ = 0;           // ids of this life begin far above those of the last
-  std::map<Value, Counter> counters_;  // versions that this life has made of each key
+  std::int64_t last_id_ = 0;           // each incarnation starts far above the previous one
+  std::map<Value, Counter> counters_;  // versions created by this incarnation, by key
 
   std::map<std::int64_t, Operation> operations_;
   // Hints that were sent since the handoff timer last fired, with their digests.
@@ -245,12 +254,12 @@ class DynamoNode final : public Node {
   std::vector<MerkleTree> trees_;  // by peer: the keys that both own
   std::map<Value, Grave> graves_;
   std::map<std::int64_t, Value> grave_questions_;
-  std::map<Value, std::pair<Versions, NodeTime>> remains_;  // forgotten tombstones, until when
-  NodeIndex turn_ = 0;
+  std::map<Value, std::pair<Versions, NodeTime>> remains_;  // collected tombstones, with expiry
+  NodeIndex turn_ = 0;  // the last anti-entropy peer, in round-robin order
 
   // The disk.
-  PersistId written_ = 0;  // the last write handed to it
-  PersistId safe_ = 0;     // and done
+  PersistId written_ = 0;  // the last write submitted
+  PersistId safe_ = 0;     // the last write completed
   std::set<Slot> dirty_;
   bool are_members_dirty_ = false;
   bool must_rewrite_ = false;

@@ -1,4 +1,10 @@
-// The checks behind invariants.hpp: what clients are promised, and what nodes keep on disk.
+// The checks behind invariants.hpp.
+//
+// Clients: an acknowledged write is on W disks, a client that stays with one node reads its own
+// writes, and a new version's context covers what its writer had seen.
+//
+// Disks: a version disappears only if it was superseded there or handed off, and a superseded
+// version never comes back.
 #include <algorithm>
 #include <ranges>
 
@@ -13,8 +19,7 @@ std::tuple<std::string, NodeName, std::int64_t> id_of(const Message& request) {
 
 }  // namespace
 
-// What clients are told: a write that is acknowledged is on W disks, and a client that stays with
-// its node reads what it wrote. And what a new version says of those that its writer had seen.
+// --- clients ---
 
 void Invariants::check_made(const DynamoNode& node, const Operation& made) {
   const Version& version = *made.outgoing.front();
@@ -107,8 +112,7 @@ void Invariants::on_read(const DynamoNode& node, const Operation& operation) {
   }
 }
 
-// What nodes keep: nothing goes from a disk but what something there supersedes, or what was handed
-// on, and what was superseded does not come back.
+// --- disks ---
 
 bool Invariants::Held::covers(const Version& version, Conflict conflict) const {
   return std::ranges::any_of(

@@ -1,9 +1,9 @@
-// What must hold in every moment of a dynamo cluster, checked from outside on the states of its
-// nodes, after every step of every node: from what their disks have and what they say that they
-// did, never from bug switches. The README lists the properties.
+// The invariants of a dynamo cluster, checked after every step of every node. They look at the
+// nodes' durable data and reported events, never at which bugs are switched on. The README lists
+// the properties.
 //
-// Only the node that took the step is looked at, and only the keys that changed: a step that
-// changed nothing costs a few comparisons. Memory is linear in the keys times the nodes.
+// Only the changed keys of the node that stepped are examined, so a step that changed nothing costs
+// a few comparisons. Memory is linear in the keys times the nodes.
 #pragma once
 
 #include <map>
@@ -32,33 +32,35 @@ class Invariants final : public ClusterObserver {
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
 
  private:
-  // What the disk of one node has of one key; also while the node is down.
+  // One node's durable versions of one key. They are kept while the node is down.
   struct Held {
-    std::map<std::optional<NodeIndex>, Versions> copies{{std::nullopt, {}}};  // as in a Slot
-    Context had;  // all that ever was its own, and what that had seen
+    std::map<std::optional<NodeIndex>, Versions> copies{{std::nullopt, {}}};  // by Slot::owner
+    Context had;  // every version that its own replica ever held, with their causal pasts
     const Versions& own() const { return copies.at(std::nullopt); }
     bool covers(const Version& version, Conflict conflict) const;
   };
-  struct Expected {  // by a client that has written it
+  struct Expected {  // a version that a read must reflect, because its client wrote it
     SharedVersion version;
     bool is_own_copy = false;  // the node had it when it began to read
   };
 
-  // invariant_checks.cpp
+  // Checks of the durable data, in invariant_checks.cpp.
   void follow_disk(const DynamoNode& node);
   void check_lost(const DynamoNode& node, const Value& key, const Held& before, Held& now);
   void report_lost(const DynamoNode& node, const Value& key, std::optional<NodeIndex> owner,
                    const Version& version, const Held& before, const Held& now);
+  // Returns whether `version` is a tombstone. Reports a violation if a node still has what it
+  // deleted.
   bool may_forget(const DynamoNode& node, const Value& key, const Version& version);
   void check_new(const DynamoNode& node, const Value& key, const Held& before, const Held& now);
-  // The node has the version, or one that supersedes it.
+  // Returns whether the node has the version, or one that supersedes it.
   bool has(NodeIndex node, const Value& key, const Version& version) {
     return disks_[node][key].covers(version, config_.conflict);
   }
-  // Some deletion supersedes it.
+  // Returns whether some tombstone supersedes the version.
   bool is_deleted(const Value& key, const Version& version) const;
 
-  // invariant_checks.cpp
+  // Checks of client requests, in the same file.
   void check_made(const DynamoNode& node, const Operation& operation);
   void on_begun(const DynamoNode& node, const Message& request);
   void on_write(const DynamoNode& node, const Operation& operation);
@@ -70,9 +72,9 @@ class Invariants final : public ClusterObserver {
   std::vector<std::map<Value, Held>> disks_;                   // by node
   std::map<Value, std::vector<Versions>> tombstones_;          // all that were ever made
   std::map<std::pair<std::string, Value>, Versions> written_;  // by client and key
-  // That have no answer, by client, node and msg_id.
+  // Pending reads, by client, node and msg_id.
   std::map<std::tuple<std::string, NodeName, std::int64_t>, std::vector<Expected>> reads_;
-  // What was acknowledged of each key and not superseded by something that was acknowledged too.
+  // Each key's acknowledged versions that no other acknowledged version supersedes.
   std::map<Value, Versions> acknowledged_;
 };
 

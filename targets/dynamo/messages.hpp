@@ -1,6 +1,6 @@
-// What dynamo nodes say to each other. Requests carry an id of the sender's life, and answers
-// repeat it. Comparing trees is a game of two that needs no memory: each message holds all that its
-// answer depends on.
+// The messages between dynamo nodes. A request carries an id that is specific to the sender's
+// incarnation, and the reply repeats it. Comparing Merkle trees is stateless: each message holds
+// everything that its reply depends on.
 #pragma once
 
 #include <array>
@@ -19,12 +19,12 @@
 
 namespace faultrig::dynamo {
 
-// A hash tree over the keys that two nodes both keep, for finding out with few words where they
-// differ: equal roots, equal contents; below different nodes the difference is sought on (Dynamo,
-// section 4.7; Merkle, 1987).
+// A Merkle tree over the keys that two nodes share, to find their differences with little traffic.
+// Equal hashes mean equal contents, so only differing subtrees are searched (Dynamo, section 4.7;
+// Merkle, 1987).
 //
-// Keys are spread over `leaves` by their hashes; a leaf is the sum of the hashes of its entries, so
-// a change costs O(1), and an inner node is made from its leaves when it is asked for.
+// Keys are hashed to leaves. A leaf is the sum of its entries' hashes, so an update costs O(1).
+// Inner nodes are computed on demand.
 
 class MerkleTree {
  public:
@@ -32,16 +32,17 @@ class MerkleTree {
   static constexpr std::size_t leaf_level = 2;
   static constexpr std::size_t leaves = fan_out * fan_out;
 
-  // By other bits than those that the ring looks at.
+  // Uses a different hash from the ring's.
   static std::size_t leaf_of(const Value& key) { return combine(stable_hash(key), 1) % leaves; }
-  // So many nodes on a level; the root is level 0.
+  // Returns the number of tree nodes on a level. The root is level 0.
   static constexpr std::size_t width(std::size_t level) {
     return level == 0 ? 1 : fan_out * width(level - 1);
   }
-  // The hash of an entry of the key is another one now; 0 stands for no entry.
+  // Updates the hash of the key's entry. A hash of 0 means no entry.
   void replace(const Value& key, std::uint64_t before, std::uint64_t after) {
     sums_[leaf_of(key)] += after - before;
   }
+  // Returns the hash of one tree node.
   std::uint64_t at(std::size_t level, std::size_t place) const {
     if (level == leaf_level) return sums_[place];
     std::uint64_t hash = level;
@@ -59,7 +60,7 @@ class MerkleTree {
 
 namespace faultrig::dynamo {
 
-// A coordinator asks for what the receiver has of the key, hints included.
+// A coordinator's request for the receiver's versions of the key, including hints.
 struct Fetch {
   static constexpr std::string_view type = "fetch";
   std::int64_t id = 0;
@@ -70,23 +71,23 @@ struct Fetched {
   static constexpr std::string_view type = "fetched";
   std::int64_t id = 0;
   Versions versions;
-  Stamp clock = 0;  // no stamp that the sender ever had is above it
+  Stamp clock = 0;  // an upper bound on all timestamps that the sender has seen
   static constexpr auto fields =
       std::tuple(field("id", &Fetched::id), field("clock", &Fetched::clock, 0, largest_heard),
                  field("versions", &Fetched::versions));
 };
-// To be merged into the entry of the key, or kept as a hint for its owner.
+// Asks the receiver to merge the versions into its replica, or to keep them as a hint.
 struct Store {
   static constexpr std::string_view type = "store";
   std::int64_t id = 0;
   Value key;
   Versions versions;
-  std::optional<NodeIndex> owner = {};  // the hint's
+  std::optional<NodeIndex> owner = {};  // the intended owner, if this is a hint
   static constexpr auto fields =
       std::tuple(field("id", &Store::id), field("key", &Store::key),
                  field("versions", &Store::versions), field("owner", &Store::owner));
 };
-struct Stored {  // and safe
+struct Stored {  // acknowledges a Store once it is durable
   static constexpr std::string_view type = "stored";
   std::int64_t id = 0;
   static constexpr auto fields = std::tuple(field("id", &Stored::id));
@@ -96,12 +97,12 @@ struct Stored {  // and safe
 struct TreeHashes {
   static constexpr std::string_view type = "tree_hashes";
   std::size_t level = 0;
-  std::vector<std::pair<std::size_t, std::uint64_t>> hashes;  // (place, hash)
+  std::vector<std::pair<std::size_t, std::uint64_t>> hashes;  // (index in the level, hash)
   static constexpr auto fields =
       std::tuple(field("level", &TreeHashes::level, 0, MerkleTree::leaf_level),
                  field("hashes", &TreeHashes::hashes, INT64_MIN, INT64_MAX));
 };
-// The entries of some leaves; the answer holds those in which the receiver has something else.
+// The entries of some leaves. The reply holds the receiver's entries that differ.
 struct LeafEntries {
   static constexpr std::string_view type = "leaf_entries";
   std::set<std::size_t> leaves;  // empty in an answer, which is not answered
@@ -110,7 +111,7 @@ struct LeafEntries {
       std::tuple(field("leaves", &LeafEntries::leaves, 0, MerkleTree::leaves - 1),
                  field("entries", &LeafEntries::entries));
 };
-// Does the receiver have this tombstone, or nothing that it deletes?
+// Asks the receiver to apply the tombstone to any copies that it has of the key.
 struct Entomb {
   static constexpr std::string_view type = "entomb";
   std::int64_t id = 0;
@@ -119,12 +120,13 @@ struct Entomb {
   static constexpr auto fields = std::tuple(field("id", &Entomb::id), field("key", &Entomb::key),
                                             field("tombstone", &Entomb::tombstone));
 };
+// Confirms that the sender's disk no longer has anything that the tombstone deletes.
 struct Entombed {
   static constexpr std::string_view type = "entombed";
   std::int64_t id = 0;
   static constexpr auto fields = std::tuple(field("id", &Entombed::id));
 };
-// Nobody has anything that it deletes: it may be forgotten.
+// Announces that the tombstone may be dropped, since no node has anything that it deletes.
 struct Collected {
   static constexpr std::string_view type = "collected";
   Value key;
@@ -132,6 +134,7 @@ struct Collected {
   static constexpr auto fields =
       std::tuple(field("key", &Collected::key), field("tombstone", &Collected::tombstone));
 };
+// Gossips the sender's view of the membership.
 struct MembersAre {
   static constexpr std::string_view type = "members_are";
   Members members;
@@ -146,6 +149,6 @@ using PeerBody = StructBody<PeerMessage>;
 
 }  // namespace faultrig::dynamo
 
-// With a digest of its own: stored runs have it.
+// Specialised to compute the digest that stored runs contain.
 template <>
 faultrig::StructBody<faultrig::dynamo::PeerMessage>::StructBody(dynamo::PeerMessage message);

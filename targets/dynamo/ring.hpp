@@ -1,9 +1,9 @@
-// Who keeps a key. Each member stands at several places of a ring of hashes (virtual nodes), and
-// the first N different members from the key's place on are its owners; those behind them stand in,
-// in this order, while owners cannot be reached.
+// Consistent hashing. Each member has several positions on the ring (virtual nodes). The distinct
+// members clockwise from a key form its preference list. The first N are its owners, and the rest
+// stand in, in order, for unreachable owners.
 //
 // Source: Karger et al., consistent hashing (1997); Dynamo, sections 4.2 and 4.3. A member that
-// joins or leaves moves only the keys next to its places.
+// joins or leaves moves only the keys next to its positions.
 #pragma once
 
 #include <algorithm>
@@ -16,16 +16,17 @@
 
 namespace faultrig::dynamo {
 
-// How often each node has left or joined. A node that is out has an odd number. Joining and leaving
-// are told to any node and spread from node to node; of two reports the later stands (Dynamo,
-// section 4.8). All nodes take part in that and may coordinate; only members own keys.
+// How often each node has left or joined; an odd count means that it is not a member. Any node
+// accepts a change and gossips it, and the higher count wins (Dynamo, section 4.8). All nodes
+// gossip and may coordinate, but only members own keys.
 using Members = std::vector<std::int64_t>;
 
 inline bool is_member(const Members& members, NodeIndex node) { return members[node] % 2 == 0; }
+// Returns the number of current members.
 inline std::int64_t count_of(const Members& members) {
   return std::ranges::count_if(members, [](std::int64_t changes) { return changes % 2 == 0; });
 }
-// Some report in `one` is later than that in `other`.
+// Returns whether `one` has a membership change that `other` lacks.
 inline bool knows_more(const Members& one, const Members& other) {
   return !std::ranges::equal(one, other, std::ranges::less_equal());
 }
@@ -47,8 +48,8 @@ class Ring {
     std::ranges::sort(places_);
   }
 
-  // All members in the order in which the ring meets them from the key on: owners first. Cost: it
-  // walks the ring until it has met them all.
+  // Returns the key's preference list: all members in ring order, owners first. Cost: it walks the
+  // ring until it has met them all.
   std::vector<NodeIndex> order(const Value& key) const {
     std::vector<NodeIndex> order;
     order.reserve(static_cast<std::size_t>(members_));

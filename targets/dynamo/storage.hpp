@@ -1,7 +1,7 @@
-// What a node keeps, and how its disk says it: one file of records (targets/kit/record_file.hpp),
-// each the whole of one thing from now on: a copy of a key, the members, or the node itself (its
-// lives, and a stamp that no other was above). The last record of a thing counts, so a write is one
-// record appended; when most of the file is old, it is written anew.
+// A node's durable state and its disk format, which is one record file
+// (targets/kit/record_file.hpp). Each record holds the full value of one item: a copy of a key, the
+// membership, or the node's incarnation and clock. An item's last record wins, so a write appends
+// one record. The file is rewritten when most of it is obsolete.
 //
 // Payload: a tag, then fields as in targets/kit/value_bytes.hpp. Versions and members are written
 // as the values that messages carry.
@@ -20,41 +20,45 @@ namespace faultrig::dynamo {
 
 inline constexpr const char* file_name = "dynamo.log";
 
-// Where versions of a key are kept: as this node's own, or as a hint, which another is to have.
+// Identifies a copy of a key: the node's own replica, or a hint that it keeps for another node.
 struct Slot {
-  std::optional<NodeIndex> owner;  // of a hint
+  std::optional<NodeIndex> owner;  // the node that the hint is for; nullopt for the own replica
   Value key;
   friend auto operator<=>(const Slot&, const Slot&) = default;
 };
+// The versions in one slot, in memory and on disk.
 struct Copy {
   Versions now;
-  Versions safe;        // what of it the disk is known to have
-  PersistId batch = 0;  // with this write of the disk, what is now is safe
+  Versions safe;        // the versions known to be durable
+  PersistId batch = 0;  // the disk write that makes `now` durable
 };
-using Copies = std::map<Slot, Copy>;  // own ones first
+using Copies = std::map<Slot, Copy>;  // own replicas sort before hints
 
+// Everything that a node persists.
 struct Kept {
-  std::int64_t life = 0;
-  Stamp clock = 0;  // no stamp that this node has had is above it
+  std::int64_t life = 0;  // the incarnation number
+  Stamp clock = 0;        // an upper bound on all timestamps that this node has seen
   Members members;
   Copies copies = {};
-  std::size_t records = 0;  // in the file
+  std::size_t records = 0;  // the number of records in the file
 
-  // So many copies are hints.
+  // Returns how many copies are hints.
   std::int64_t hints() const { return std::distance(copies.lower_bound({0, {}}), copies.end()); }
-  // Nothing at all where there is none.
+  // Returns the copy in the slot, or an empty one.
   const Copy& at(const Slot& slot) const;
-  // Where there is something of a key: the own copy, and hints by owner.
+  // Returns the key's existing slots: the own replica first, then hints by owner.
   std::vector<Slot> slots_of(const Value& key) const;
 };
 
+// Appends a record with the node's incarnation and clock.
 void append_identity(std::string& out, const Kept& kept);
 void append_members(std::string& out, const Members& members);
 void append_copy(std::string& out, const Slot& slot, const Versions& versions);
 
-// Fills what is still empty but for members of all nodes. Total: any bytes give the longest good
-// beginning, and what is behind it. Throws std::runtime_error for the file of a cluster of another
-// size, of which nothing may be used or replaced.
+// Loads the longest valid prefix of any bytes into `kept`, and returns the torn tail, if any.
+// `kept` must be empty except for `members`, which has an entry for each node. Throws
+// std::runtime_error if the file is from a cluster of another size; it must then be neither used
+// nor replaced.
 std::optional<TornTail> recover(std::string_view bytes, Kept& kept);
 
 }  // namespace faultrig::dynamo

@@ -1,15 +1,15 @@
-// What a key holds: versions, each with what its writer had seen, and none that another one of them
-// supersedes. A deletion is a version too, a tombstone.
+// The versions of a key. Each has its writer's causal context, and superseded versions are dropped.
+// A deletion is also a version, called a tombstone.
 //
-// A version is named by a dot, (actor, counter): the counter-th version of the key that the actor
-// made. An actor is one life of a node: a node that starts again is a new one, so that no dot is
-// given twice whatever its disk had of the counters.
+// A version is identified by a dot, (actor, counter): it is the counter-th version of the key that
+// the actor created. An actor is one incarnation of a node, so no dot is reused even if a restart
+// loses the counters.
 //
-// The conflict rule says which of two supersedes the other. `siblings` and `merge`: the one that
-// was made after seeing the other, and of two that did not see each other both stay (Dynamo,
-// section 4.4); `merge` differs only in what clients are shown, the union of the sets. `lww`: the
-// one with the later stamp, of equal stamps the later dot. Merging is associative, commutative and
-// idempotent under each.
+// The conflict rule decides which version supersedes another. Under `siblings` and `merge`, a
+// version supersedes those in its context, and concurrent versions are all kept (Dynamo, section
+// 4.4). `merge` differs only in showing clients the union of the sets. Under `lww`, the higher
+// timestamp wins, and then the higher dot. Merging is associative, commutative and idempotent under
+// each rule.
 //
 // Source: DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store" (SOSP 2007), section
 // 4.4; dots: Preguica et al., "Dotted Version Vectors" (2010).
@@ -26,13 +26,13 @@
 
 namespace faultrig::dynamo {
 
-using NodeIndex = std::size_t;  // place in the list of nodes
+using NodeIndex = std::size_t;  // an index into the cluster's list of nodes
 using Actor = std::int64_t;
 using Counter = std::int64_t;  // from 1
 
 inline constexpr std::int64_t most_nodes = 1024;
-// Far beyond any real count or stamp, and sums of two of them still fit. What others say goes half
-// as far, so that disks have room for what a node makes after it.
+// The upper bound for counts and timestamps, low enough to add two. Received values are limited to
+// half of it, so that whatever a node derives from them is still valid on disk.
 inline constexpr std::int64_t largest_number = std::int64_t{1} << 53;
 inline constexpr std::int64_t largest_heard = largest_number / 2;
 
@@ -46,16 +46,16 @@ struct Dot {
   friend auto operator<=>(const Dot&, const Dot&) = default;
 };
 
-// Which versions of one key somebody has seen, exactly. It keeps runs of counters, so it is a
-// version vector where nothing is missing, and stays exact where something is: a version that was
-// never seen is never taken for one that was superseded. Cost: linear in the runs.
+// A causal context: the exact set of a key's versions that someone has seen. It stores ranges of
+// counters, so it is a version vector if there are no gaps. Gaps are preserved, so an unseen
+// version is never mistaken for a superseded one. Cost: linear in the ranges.
 class Context {
  public:
   bool covers(const Dot& dot) const { return has({dot.actor, dot.counter, dot.counter}); }
   bool covers(const Context& other) const;
   void add(const Dot& dot) { add_run({dot.actor, dot.counter, dot.counter}); }
   void add(const Context& other);
-  // Forgets runs from the front until at most so many are left.
+  // Drops ranges from the front until at most `runs` are left.
   void cut_to(std::size_t runs);
 
   std::uint64_t digest() const;
@@ -66,46 +66,47 @@ class Context {
   friend bool operator==(const Context&, const Context&) = default;
 
  private:
-  using Run = std::tuple<Actor, Counter, Counter>;  // with the first and the last counter
+  using Run = std::tuple<Actor, Counter, Counter>;  // actor, first counter, last counter
   bool has(const Run& wanted) const;
   void add_run(Run run);
 
-  std::vector<Run> runs_;  // sorted, apart
+  std::vector<Run> runs_;  // sorted and disjoint
 };
 
 enum class Conflict { siblings, lww, merge };
-using Stamp = std::int64_t;  // from 1
+using Stamp = std::int64_t;  // a timestamp, from 1
 
 struct Version {
   Dot dot;
   Context past;  // what its writer had seen of the key
   Stamp stamp = 0;
   bool is_tombstone = false;
-  Value value;               // nil of a tombstone
-  std::uint64_t digest = 0;  // of all of the above, made once
+  Value value;               // nil for a tombstone
+  std::uint64_t digest = 0;  // cached hash of the fields above
 
   Version(Dot name, Context seen, Stamp time, std::optional<Value> contents);
-  std::string to_string() const;  // "3.2=5" or "4.1=deleted", for people
+  std::string to_string() const;  // "3.2=5" or "4.1=deleted"
 };
 
-// Immutable: one object in stores, hints and messages.
+// Versions are immutable, so stores, hints and messages share one object.
 using SharedVersion = std::shared_ptr<const Version>;
 
 bool supersedes(const Version& one, const Version& other, Conflict conflict);
 
-// The union of sets that did not see each other, in order. What is no list has no elements.
+// Returns the sorted union of sibling sets. A value that is not a list counts as empty.
 Value union_of(const std::vector<Value>& sets);
 
-// Cost: quadratic in the siblings, which are few.
+// A set of siblings: versions of which none supersedes another. Cost: quadratic in their number,
+// which is small.
 class Versions {
  public:
   Versions() = default;
   explicit Versions(SharedVersion only) : versions_{std::move(only)} {}
 
-  // Nothing happens when it was there already, or something that supersedes it.
+  // Adds the version and drops those that it supersedes. Does nothing if it is already covered.
   void add(const SharedVersion& version, Conflict conflict);
   void add(const Versions& other, Conflict conflict);
-  // This version is there, or one that supersedes it.
+  // Returns whether the set has this version or one that supersedes it.
   bool covers(const Version& version, Conflict conflict) const;
   bool covers(const Versions& other, Conflict conflict) const;
   bool empty() const { return versions_.empty(); }
@@ -114,11 +115,11 @@ class Versions {
   auto end() const { return versions_.end(); }
   const SharedVersion& front() const { return versions_.front(); }
   bool is_deleted() const;            // only tombstones, at least one
-  std::vector<Value> values() const;  // of what is not deleted, in the order of the dots
-  Context context() const;            // all of them and all that they have seen
-  Stamp latest_stamp() const;         // 0 of nothing
-  std::uint64_t digest() const;       // 0 of nothing
-  std::string to_string() const;      // for people
+  std::vector<Value> values() const;  // without tombstones, ordered by dot
+  Context context() const;            // all the dots and their causal pasts
+  Stamp latest_stamp() const;         // 0 if empty
+  std::uint64_t digest() const;       // 0 if empty
+  std::string to_string() const;
   Value to_value() const;
   static std::optional<Versions> from_value(const Value& value, Stamp latest = largest_heard);
 

@@ -1,13 +1,12 @@
-// Nodes that choose a leader: the highest one that is there. Two ways to do it:
+// Leader election: the live node with the highest number wins. There are two algorithms.
 //
-//   Bully   A node without a leader asks all higher nodes. If none is there, it leads; if one is,
-//           that one takes over, and has to say so in time.
-//   Ring    A node without a leader sends a list around, past the dead, on which everybody writes
-//           its name. When it is back, it goes round once more with the highest name on it.
+// - Bully: a node without a leader contacts all higher nodes. If none answers, it leads. Otherwise
+//   a higher node takes over the election, and must announce the result in time.
+// - Ring: a node without a leader sends a list around the ring, skipping failed nodes, and each
+//   node adds its name. A second round announces the highest name.
 //
-// The leader says again and again that it is there. A higher node that hears a lower one lead calls
-// an election: so two leaders become one when they meet. While the network is cut, each side has a
-// leader; that is the price of a choice without a majority.
+// The leader sends heartbeats. A node that hears from a lower leader calls an election, so two
+// leaders become one when they meet. Without quorums, each side of a partition has its own leader.
 //
 // Source: Garcia-Molina, "Elections in a Distributed Computing System" (1982); Chang and Roberts,
 // "An Improved Algorithm for Decentralized Extrema-Finding in Circular Configurations" (1979).
@@ -96,7 +95,7 @@ constexpr TimerId tick = 1;
 
 }  // namespace
 
-// elections for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =

@@ -1,10 +1,10 @@
-// A key-value store without a leader: each node leads the commands of its own clients. Nodes agree
-// not on a place in a log but on what a command comes after, and derive the order from that.
+// A key-value store on EPaxos. Each replica is the command leader for its own clients. Replicas
+// agree on a command's dependencies instead of a log position, and derive the order from them.
 //
-// If all nodes but one know of nothing that the leader did not know, the command is committed after
-// one round trip. Else the leader unites what a majority knows and has that accepted, as in Paxos.
-// All commands on one key interfere. A client is answered when its command is executed, so no
-// sequence numbers are needed.
+// On the fast path, all replicas but one add no dependencies, and the command commits in one round
+// trip. Otherwise the leader takes the union of a majority's dependencies and runs a Paxos-Accept
+// phase. All commands on one key interfere. A client is answered when its command is executed, so
+// no sequence numbers are needed.
 //
 // Source: Moraru, Andersen, Kaminsky, "There Is More Consensus in Egalitarian Parliaments" (2013),
 // the basic protocol; with the two ballots of Sutra, "On the correctness of Egalitarian Paxos"
@@ -109,7 +109,7 @@ void raise(Frontier& frontier, const InstanceId& id) {
 
 }  // namespace
 
-// A node that leads an instance: its own, or one whose leader is silent.
+// --- leading an instance, as its command leader or in recovery ---
 
 EpaxosNode::Round* EpaxosNode::round_in(const InstanceId& id, Ballot ballot, Round::Phase phase) {
   const auto at = rounds_.find(id);
@@ -245,7 +245,7 @@ void EpaxosNode::go_on_from_votes(const InstanceId& id, Round& round) {
   take_slow_path(id, round);
 }
 
-// epaxos_kv for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =

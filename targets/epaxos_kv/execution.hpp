@@ -1,9 +1,9 @@
-// In which order the committed commands of one key are executed, as rules without I/O.
+// The execution algorithm of EPaxos: it orders the committed commands of one key. No I/O.
 //
-// An instance depends on all up to its frontier, and on the earlier ones of its leader. Between two
-// commands at least one depends on the other, and maybe both. Those that reach each other (a
-// strongly connected component) are executed together, after all else that they reach, by number
-// and leader. Cost: a call looks at what is reached and not executed, once for each leader.
+// An instance depends on all instances up to its frontier, and on its leader's earlier ones. For
+// any two commands, at least one depends on the other. Each strongly connected component of the
+// dependency graph is executed after everything that it depends on, sorted by number and leader.
+// Cost: a call visits the reachable unexecuted instances once for each leader.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,14 @@
 
 namespace faultrig::epaxos_kv {
 
-using Cell = std::pair<std::int64_t, Place>;  // number and leader
-// The frontier of a committed instance, as long as `executed`; nullptr for any other.
+using Cell = std::pair<std::int64_t, Place>;  // an instance of one key: its number and leader
+// Returns an instance's dependencies, with one entry per leader, or null if it is not committed.
 using Dependencies = std::function<const Frontier*(Cell)>;
 
-// Raises each number to the other's.
+// Sets `frontier` to the element-wise maximum of both.
 void widen(Frontier& frontier, const Frontier& other);
 
-// The component whose turn it is, in its order; empty while each waits for a commit.
+// Returns the next component in execution order, or nothing if all wait for a commit.
 std::vector<Cell> next_component(const Frontier& executed, const Dependencies& dependencies);
 
 }  // namespace faultrig::epaxos_kv

@@ -1,10 +1,10 @@
-// What epaxos_kv nodes say to each other and write to their disks.
+// The messages and log records of epaxos_kv.
 //
-//   pre_accept -> pre_accepted   a command; what each node knows that comes before it
-//   accept -> accepted           the slow path: a round of Paxos on command and dependencies
-//   commit                       they are decided
-//   prepare -> prepared          another node takes over an instance whose leader is silent
-//   missing                      asks for commits
+// - pre_accept, pre_accepted: propose a command and collect its dependencies
+// - accept, accepted: the slow path, a Paxos round on the command and its dependencies
+// - commit: announces the decision
+// - prepare, prepared: Explicit Prepare, which recovers an instance whose leader is silent
+// - missing: requests commits
 #pragma once
 
 #include <optional>
@@ -18,12 +18,13 @@
 
 namespace faultrig::epaxos_kv {
 
-// 0 is that of the leader; a higher one, modulo the number of nodes, names who recovers.
+// The command leader uses ballot 0. A higher one, modulo the cluster size, names the recovering
+// node.
 using Ballot = std::int64_t;
-// For each leader a number: its instances of the key up to this one.
+// A set of one key's instances: for each leader, all those up to the given number.
 using Frontier = std::vector<std::int64_t>;
 
-// The place of one command: each node numbers those that it leads, for each key from 1.
+// Identifies an instance. Each node numbers the instances that it leads from 1, for each key.
 struct InstanceId {
   Value key;
   Place leader = 0;
@@ -35,13 +36,13 @@ struct InstanceId {
 };
 
 struct Attributes {
-  Value command;  // nil: it does nothing
-  Frontier after;
+  Value command;   // nil for a no-op
+  Frontier after;  // the dependencies
   static constexpr auto fields =
       std::tuple(field("after", &Attributes::after), field("command", &Attributes::command));
 };
 
-// Most of what is said of an instance has these parts.
+// The common layout of most messages about an instance.
 template <TypeName name>
 struct Word {
   static constexpr std::string_view type = name.text;
@@ -58,10 +59,10 @@ using Accepted = Word<"accepted">;  // without attributes
 using Commit = Word<"commit">;
 using Prepare = Word<"prepare">;  // without attributes
 
-// What a node has done for an instance that it does not know to be committed.
+// A replica's acceptor state for an instance that it does not know to be committed.
 struct Votes {
-  std::optional<Attributes> seen;  // as a pre-accept proposed them
-  bool has_agreed = false;         // to those of the leader, unchanged: a vote for the fast path
+  std::optional<Attributes> seen;  // the attributes that a PreAccept proposed
+  bool has_agreed = false;         // it pre-accepted the leader's attributes unchanged (fast path)
   std::optional<Attributes> accepted;
   Ballot accepted_in = 0;
   static constexpr auto fields =
@@ -87,7 +88,7 @@ struct Missing {
 using PeerMessage =
     std::variant<PreAccept, PreAccepted, Accept, Accepted, Commit, Prepare, Prepared, Missing>;
 
-// On the disk `prepared` is the promise of an instance and all its votes.
+// As a log record, Prepared holds an instance's promised ballot and all its votes.
 using Record = std::variant<Prepared, Commit>;
 
 }  // namespace faultrig::epaxos_kv

@@ -1,9 +1,11 @@
-// A store of events, and views of it. A command names the version of the stream that it was decided
-// on, and is refused when there is a newer one. The first node has the events; every node makes a
-// view of its own of them, which it saves together with the position that it has come to. So a view
-// may be behind, but it is always what the stream was at some version.
+// An event store with projections (event sourcing and CQRS). A command names the stream version
+// that it expects, and is rejected if there is a newer one. The first node stores the events. Every
+// node builds its own projection and saves it together with its position. A projection may lag, but
+// always matches some version of the stream. A client that has seen a version can wait for one that
+// is at least as new.
 //
-// A client that has seen a version asks for one that is at least as new, and waits for it.
+// Commands are forwarded to the store (targets/kit/handed_on.hpp). A node sends `fetch` and gets
+// the events after its position as `feed`.
 //
 // Source: Young, "CQRS Documents" (2010); Helland, "Immutability Changes Everything" (2015).
 #include <fmt/format.h>
@@ -25,11 +27,6 @@
 #include "targets/kit/handed_on.hpp"
 
 namespace faultrig::events {
-
-// What nodes of events say to each other and write to their disks. Commands go to the store as
-// handed_on, and come back as handed_back (targets/kit/handed_on.hpp).
-//
-//   fetch -> feed    events behind a position, in their order
 
 struct Event {
   static constexpr std::string_view type = "event";
@@ -129,7 +126,7 @@ constexpr std::size_t max_fed = 100;  // events in one message
 
 }  // namespace
 
-// The view that a node makes of all events.
+// --- the projection ---
 
 // The network may repeat a feed, and one that an earlier life has asked for may begin too late.
 void EventNode::handle(Place, const Feed& feed) {
@@ -174,7 +171,7 @@ void EventNode::answer_readers() {
   });
 }
 
-// events for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<EventNode>("events", config_options(), bugs_named);

@@ -1,11 +1,14 @@
-// Files on one server, and nodes that keep copies of what they have read. A copy comes with a
-// lease: while that lasts, the node answers reads alone, and the server changes the file only after
-// the node has said that it has forgotten it. If the node does not answer, the server waits until
-// the lease is over. So nobody reads what was replaced.
+// A file server and caches that are kept consistent by leases. While a node holds a lease, it
+// serves reads from its cache. Before a write, the server recalls the file's leases, and waits
+// until each holder has invalidated its copy or the lease has expired. So no read is stale.
 //
-// A node uses half of the lease, from the moment at which it asked: clocks may run up to twice as
-// fast as others. A server that has started again has forgotten who has copies, and waits for as
-// long as a lease lasts before it changes anything.
+// A holder uses only half of the lease term, counted from its request, because one clock may run
+// twice as fast as another. A restarted server has forgotten the holders, so it delays writes for
+// one full term.
+//
+// Requests are forwarded to the server (targets/kit/handed_on.hpp). The other messages are:
+// - grant: a file's contents, with a lease
+// - recall -> forgotten: invalidates a cached copy
 //
 // Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File
 // Cache Consistency" (1989); Howard et al., "Scale and Performance in a Distributed File System"
@@ -29,12 +32,6 @@
 #include "targets/kit/registers.hpp"
 
 namespace faultrig::file_cache {
-
-// What file_cache nodes say to each other and write to their disks. What clients ask goes to the
-// server as handed_on; the result of a write comes as handed_back (targets/kit/handed_on.hpp).
-//
-//   grant                  the content of a file, which may be kept for a while
-//   recall -> forgotten    it is about to change
 
 struct Grant {
   static constexpr std::string_view type = "grant";
@@ -122,7 +119,7 @@ constexpr TimerId tick = 1;
 
 }  // namespace
 
-// The node that has the files.
+// --- the server ---
 
 void CacheNode::handle(Place from, const HandedOn& request) {
   const Value* const name = request.body.find("key");
@@ -179,7 +176,7 @@ void CacheNode::on_safe(const Written& written, Place asked_by) {
   go_on(name, file);
 }
 
-// file_cache for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<CacheNode>("file_cache", config_options(), bugs_named);

@@ -1,5 +1,13 @@
-// A balancer that shares keys out among the nodes that it hears. Balancers do not
-// talk about keys: those that know the same nodes come to the same result. Nothing is written down.
+// A load balancer that assigns keys to the nodes that it hears from. Balancers do not exchange
+// assignments: those that know the same nodes compute the same result. Nothing is persisted.
+//
+// It uses consistent hashing with bounded loads. Each server has several points on a ring, and a
+// key goes to the next server that is not full. A server's capacity is `load_percent` of the mean
+// load, rounded up. The backup copy goes to the next different server. Cost: at worst keys times
+// points.
+//
+// Source: Karger et al., "Consistent Hashing and Random Trees" (1997); Mirrokni, Thorup,
+// Zadimoghaddam, "Consistent Hashing with Bounded Loads" (2018).
 #include <algorithm>
 #include <cstdint>
 #include <map>
@@ -15,14 +23,6 @@
 #include "targets/kit/option_checks.hpp"
 
 namespace faultrig::hash_ring {
-
-// Which servers have which key, as rules without I/O. Each server has some points on a ring. A key
-// belongs to the server of the next point, unless that one is full; then it goes on to the next.
-// No server gets more than `load_percent` of the mean, rounded up. The spare copy lies on the next
-// other server. Cost: keys times points at worst.
-//
-// Source: Karger et al., "Consistent Hashing and Random Trees" (1997); Mirrokni, Thorup,
-// Zadimoghaddam, "Consistent Hashing with Bounded Loads" (2018).
 
 using Server = std::int64_t;  // from 1
 inline constexpr Server no_server = 0;
@@ -127,7 +127,7 @@ Placement place_keys(const Config& shape, const std::vector<Server>& servers, Bu
   return placement;
 }
 
-// hash_ring for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<RingNode>("hash_ring", config_options(), bugs_named);

@@ -4,10 +4,10 @@
 // fdatasync a file; then all its writes are reported, in order. A replace writes a temporary file,
 // syncs it, renames it over the old one and syncs the folder.
 //
-// A write with `sync` off stays in a buffer of this process. It reaches its file, in order, before
-// the next synced write to that file, after about a second, or at a clean end. So killing the
-// process loses what a power failure would have lost, and nothing that a power failure would have
-// kept: a node that promises too early is found out without pulling a plug.
+// A write without `sync` stays in a buffer of this process. It reaches its file, in order, before
+// the next synced write to that file, after about a second, or at a clean exit. So killing the
+// process loses only what a power failure could lose, and exposes a node that acknowledges too
+// early.
 //
 // A write or sync that fails ends the process (exit 1): after a failed fsync nobody knows what the
 // disk has (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
@@ -24,7 +24,7 @@ namespace faultrig::host {
 
 class Disk {
  public:
-  // Makes the folder when it is missing. `done` is called on the helper thread with the synced ids
+  // Creates the folder if it is missing. `done` is called on the helper thread with the synced ids
   // of a batch. Throws EnvironmentError.
   Disk(NodeName node, std::string folder, std::function<void(std::vector<PersistId>)> done);
   // Writes what is queued or buffered, then ends the thread.
@@ -32,11 +32,10 @@ class Disk {
   Disk(const Disk&) = delete;
   Disk& operator=(const Disk&) = delete;
 
-  // For files of text, before read_all(). A power failure can leave zeros in place of an append
-  // that was not synced. This cuts each file off there, so that a prefix survives, as in a
-  // simulation.
+  // Truncates each file where a power failure has left zeros in place of an unsynced append, so
+  // that a prefix survives, as in a simulation. Use it only for text files, before read_all().
   void cut_at_lost_sectors() const;
-  // What is in the folder now; for the start. Throws EnvironmentError.
+  // Returns the contents of all files, for the node's start. Throws EnvironmentError.
   DiskImage read_all() const;
   void submit(DiskWrite write);
 

@@ -21,8 +21,8 @@ struct Flag {
 
 class Flags {
  public:
-  // Throws UsageError: an unknown flag (with the nearest), a flag without value, one given twice, a
-  // required one missing.
+  // Throws UsageError if a flag is unknown (suggesting the nearest), has no value, is repeated, or
+  // is required and missing.
   Flags(const std::vector<Flag>& known, const std::vector<std::string>& arguments);
 
   bool wants_help() const { return wants_help_; }
@@ -31,7 +31,7 @@ class Flags {
   // Throws UsageError when it is not an integer in [low, high].
   std::int64_t integer(const std::string& name, std::int64_t fallback, std::int64_t low,
                        std::int64_t high) const;
-  // "n1=10.0.0.1:7000,n2=..." Throws UsageError.
+  // Parses a value such as "n1=10.0.0.1:7000,n2=...". Throws UsageError.
   std::map<NodeName, std::string> peers(const std::string& name) const;
 
  private:
@@ -39,12 +39,10 @@ class Flags {
   bool wants_help_ = false;
 };
 
-// One line a flag.
+// Returns the help text, with one line for each flag.
 std::string help_of(const std::vector<Flag>& flags);
 
-// "10.77.1.1:7000" taken apart.
-// Implemented in address.cpp.
-
+// A parsed address such as "10.77.1.1:7000". See address.cpp.
 struct Address {
   std::string ip;
   std::uint16_t port = 0;

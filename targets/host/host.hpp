@@ -15,15 +15,14 @@ struct HostOptions {
   NodeName self;
   // Every member, self included: name -> "address:port".
   std::map<NodeName, std::string> peers;
-  std::string data_folder;  // made when missing
+  std::string data_folder;  // created if missing
   std::string trace_file;   // empty: no trace
   std::uint64_t seed = 0;
   bool stores_text = false;  // the node's files have no checksums that would reveal lost sectors
 };
 
-// Runs until SIGTERM (returns 0) or until it cannot go on (a message on standard error; returns 1).
-// A failed write or fsync ends the process at once: a node that cannot keep a promise must not go
-// on.
+// Runs the node until SIGTERM and returns 0, or prints a fatal error and returns 1. A failed write
+// or fsync ends the process at once, since the node can no longer guarantee durability.
 int run_host(std::unique_ptr<Node> node, const HostOptions& options);
 
 }  // namespace faultrig::host

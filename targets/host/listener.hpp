@@ -1,10 +1,9 @@
-// The way in: accepts connections on the node's address, reads one message a line, and finds the
-// connection to answer a client on: the one that last used the client's name as `src`.
+// A node's incoming connections, with one message per line. A reply to a client goes to the
+// connection that last used the client's name as `src`.
 //
-// Bad input never ends the process. A line that is no message is answered with error 12
-// (malformed); a line longer than 1 MiB (64 MiB once the connection has shown a peer's name:
-// snapshots travel whole) closes the connection, and so does a client that does not read 16 MiB of
-// answers.
+// Bad input never ends the process. A line that is not a valid message gets error 12 (malformed).
+// The connection is closed if a client leaves 16 MiB of replies unread, or if a line exceeds 1 MiB.
+// Once a connection has used a peer's name, that limit is 64 MiB, because snapshots are sent whole.
 #pragma once
 
 #include <cstddef>
@@ -32,7 +31,7 @@ class Listener {
   Listener(boost::asio::io_context& context, NodeName self, std::set<NodeName> peers,
            const std::string& address, std::function<void(Message)> deliver);
   ~Listener();
-  // To the client's connection; dropped, and false, when it has none any more.
+  // Sends on the client's connection. Drops the message and returns false if there is none.
   bool send_to_client(const Message& message);
 
  private:

@@ -1,10 +1,9 @@
-// The messages of one node, on their way out and in: to and from other nodes, clients, the services
-// of the run and the node itself. Counts them, and tells the runner how the node does
-// (harness/node/host_wire.hpp).
+// Routes one node's messages to and from peers, clients, Maelstrom services and the node itself. It
+// counts them, and reports the node's status to the runner (harness/node/host_wire.hpp).
 //
-// What is for a service waits until that has greeted the node; what is for somebody unknown is
-// dropped, as messages may be. Where the run asks for latency (latency_variable), messages to nodes
-// and to services, and their answers, are late by it and keep their order.
+// Messages for a service are queued until the service has greeted the node. Messages for an unknown
+// recipient are dropped. If the run sets a latency (`latency_variable`), messages to nodes and
+// services, and the services' replies, are delayed by it and stay in order.
 #pragma once
 
 #include <boost/asio/steady_timer.hpp>
@@ -22,15 +21,16 @@ namespace faultrig::host {
 
 class Mail {
  public:
-  // Listens on the node's address. Both borrowed. Throws EnvironmentError.
+  // Listens on the node's address. `context` and `options` must outlive this object. Throws
+  // EnvironmentError.
   Mail(boost::asio::io_context& context, const HostOptions& options,
        std::function<void(Message)> deliver);
-  // Begins to connect with the other nodes; `send` needs it.
+  // Starts connecting to the other nodes. Call it before `send`.
   void connect();
   void send(const Message& message);
-  // Something is wrong with the node's program: for the log and the report of the run.
+  // Logs a problem with the node's program, and keeps it for the run's report.
   void remark(const std::string& text);
-  // The same of what ends the node, which is in its log already; sent at once.
+  // Sends the reason for the node's exit to the runner at once. The caller has already logged it.
   void say_farewell(const std::string& why);
 
  private:
@@ -49,7 +49,7 @@ class Mail {
   const HostOptions& options_;
   std::function<void(Message)> deliver_;
   StateOfNode state_;
-  std::deque<Message> waiting_;  // for services
+  std::deque<Message> waiting_;  // messages for services that have not connected yet
   const std::chrono::milliseconds latency_;
   std::deque<Late> late_;  // the earliest first
   boost::asio::steady_timer late_timer_;

@@ -1,12 +1,11 @@
-// The way out to the other nodes: one TCP connection to each, made again whenever it breaks.
+// A node's outgoing connections: one TCP connection to each peer, reopened whenever it breaks.
 //
-// Reconnecting: waits between attempts double from 10 ms to 500 ms, with jitter of up to half, and
-// an attempt is given up after 400 ms, so that a healed link is found within a second. A connection
-// whose data nobody acknowledges for a second is broken by the kernel (TCP_USER_TIMEOUT): otherwise
-// its retransmissions, further and further apart, would outlive the partition by seconds. What is
-// sent before the first connection waits for it, so that nothing is lost while a cluster starts.
-// Later, what is sent without a connection is dropped, and so is what does not fit into the queue:
-// messages of a node may be lost by contract, and late ones only cost.
+// The backoff doubles from 10 ms to 500 ms, with up to 50% jitter, and an attempt times out after
+// 400 ms, so a healed link is found within a second. The kernel closes a connection whose data is
+// unacknowledged for a second (TCP_USER_TIMEOUT); otherwise its retransmission backoff would
+// outlast a partition by seconds. Messages are queued until the first connection, so none is lost
+// while a cluster starts. After that, they are dropped if there is no connection or the queue is
+// full: nodes must tolerate loss, and late messages only add load.
 #pragma once
 
 #include <cstdint>
@@ -24,12 +23,12 @@ namespace faultrig::host {
 
 class PeerLinks {
  public:
-  // `peers` without the node itself: name -> "address:port". Throws UsageError for a bad address.
+  // `peers` maps each other node to its "address:port". Throws UsageError for a bad address.
   PeerLinks(boost::asio::io_context& context, NodeName self,
             const std::map<NodeName, std::string>& peers, std::uint64_t seed);
   ~PeerLinks();
   bool knows(const NodeName& name) const { return links_.contains(name); }
-  // `line` without its newline.
+  // Sends one line, which is given without its newline.
   void send(const NodeName& dest, const std::string& line);
 
  private:

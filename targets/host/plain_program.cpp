@@ -24,9 +24,8 @@
 
 namespace faultrig::host {
 
-// Watches whether a program answers what clients ask, by the numbers in its answers. Says what is
-// wrong once: a program that does it once does it always. Cost: some numbers a client.
-
+// Checks that the `in_reply_to` of a program's replies matches its clients' requests. A problem is
+// reported only once, since a program that has it repeats it. Cost: a few numbers per client.
 class AnsweredRequests {
  public:
   // A client's request, as it is handed to the program.

@@ -1,12 +1,12 @@
-// A plain program of the Maelstrom protocol as a node on the network: what others send becomes a
-// line on its standard input, and its lines on standard output travel to whom they name. It has its
-// own threads, timers and files; it shares the sockets of every other node here.
+// Connects an ordinary Maelstrom program to the network. Incoming messages become lines on its
+// standard input, and the lines on its standard output are sent to their destinations. The program
+// has its own threads, timers and files, and uses the same socket code as other hosted nodes.
 //
-// It may talk to services before it has answered `init`, as many set up their keys there. What
-// other nodes and clients send waits until it has.
+// It may talk to services before it has answered `init`, since many programs set up their keys
+// then. Messages from nodes and clients are queued until it has answered.
 //
-// What it does wrong ends the node with exit code 1, or is remarked on where it can go on; the log
-// and the report of the run say what it was.
+// A fatal protocol violation ends the node with exit code 1, and others cause a warning. Both
+// appear in the log and in the run's report.
 #pragma once
 
 #include <cstdint>
@@ -20,34 +20,34 @@
 namespace faultrig::host {
 
 struct PlainProgram {
-  int input = -1;                           // its standard input, to write to; borrowed
-  int output = -1;                          // its standard output
-  std::string received = {};                // what was read of that already
-  bool has_answered_init = true;            // else that is still to come
-  std::vector<std::string> greetings = {};  // lines that it gets then, before all others
-  // How it ended, asked when it has closed its output; it ends by that if it had not.
+  int input = -1;             // descriptor of its standard input; not owned
+  int output = -1;            // descriptor of its standard output
+  std::string received = {};  // output that has already been read
+  bool has_answered_init = true;
+  std::vector<std::string> greetings = {};  // lines to send first, once it has answered `init`
+  // Called when the program has closed its output. Ends it if necessary, and describes its exit.
   std::function<std::string()> how_it_ended = {};
-  // Asked some times a second: throws when it must not go on.
+  // Called several times a second. Throws if the program must be stopped.
   std::function<void()> look = {};
 };
 
-// The sender of `init` and the greetings, with its number. A client to the program, but none that
-// clients of a run are called.
+// The sender of `init` and the greetings, and the msg_id of `init`. The name looks like a client's,
+// but no client of a run has it.
 inline constexpr const char* greeter_name = "c1000000000";
 inline constexpr std::int64_t init_number = 1;
 
-// It answered `init` with an error.
+// Thrown when the program answers `init` with an error.
 struct InitRefused : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
-// Whether that is the answer to `init`. Throws InitRefused, and EnvironmentError for another
-// number.
+// Returns whether the message is the reply to `init`. Throws InitRefused if it is an error, and
+// EnvironmentError if it has the wrong `in_reply_to`.
 bool answers_init(const Message& message);
 
-// What is in the log once a program has answered `init`: then it is ready.
+// The log line that marks the node as ready.
 inline constexpr const char* says_ready = "the program has answered init";
 
-// Runs until SIGTERM (0) or until it cannot go on (1; a message on standard error).
+// Runs until SIGTERM and returns 0, or prints a fatal error and returns 1.
 int run_plain_program(PlainProgram program, const HostOptions& options);
 
 }  // namespace faultrig::host

@@ -1,6 +1,6 @@
-// What the programs of the bundled targets share: the flags that every node has, the help text, and
-// how they end. A Program is made from a manifest (cmake/manifest_tables.cmake); its nodes are made
-// as in a simulation.
+// The shared `main` of the bundled targets' node programs: common flags, help text and exit codes.
+// A Program is generated from a manifest (cmake/manifest_tables.cmake), and its nodes are
+// constructed as in a simulation.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +12,10 @@
 
 namespace faultrig::host {
 
+// An integer option, with its range.
 struct Number {
-  std::string_view name;  // of the flag: "election-min-ms"
-  std::int64_t standard;
+  std::string_view name;  // the flag, such as "election-min-ms"
+  std::int64_t standard;  // the default value
   std::int64_t low;
   std::int64_t high;
   std::string_view help;
@@ -29,7 +30,7 @@ struct Program {
   NamesWithHelp bugs;
 };
 
-// `main`: runs a node of `target` until SIGTERM (0); 2 for wrong flags, said on standard error.
+// Runs a node of `target` until SIGTERM and returns 0. Prints an error and returns 2 for bad flags.
 int run_program(const SimulatedTarget& target, const Program& program, int argc, char** argv);
 
 }  // namespace faultrig::host

@@ -9,15 +9,14 @@
 
 namespace faultrig::host {
 
-// The trace file: one JSON object a line, {"t":ns,"node":"n1","seq":17,"event":"raft.commit",...}.
+// The trace file: one JSON object per line,
+// {"t":ns,"node":"n1","seq":17,"event":"raft.commit",...}.
 //
-// `t` is CLOCK_MONOTONIC in nanoseconds. `seq` counts from 1 without a gap within one life of the
-// process; a life begins with {"seq":1,"event":"host.start"}, so a reader that sees seq fall back
-// to 1 there knows of a restart, and a gap anywhere else means lost lines. Lines collect in memory
-// until flush(), which the host calls after each step, before what the step did leaves the process.
-// So a killed process leaves no act without its line: at most the beginning of a line about what
-// was never done; the next life closes that one before its own first.
-
+// `t` is CLOCK_MONOTONIC in nanoseconds. Each process starts with {"seq":1,"event":"host.start"}
+// and counts up, so that line marks a restart, and any other gap in `seq` means lost lines. Lines
+// are buffered until flush(), which the host calls after each step, before the step's effects leave
+// the process. So every visible action of a killed process has its line. A kill can leave a partial
+// line about an action that never happened; the next process terminates that line before it writes.
 class TraceFile {
  public:
   // Appends to the file. An empty name writes nothing. Throws EnvironmentError.
@@ -27,8 +26,8 @@ class TraceFile {
   TraceFile& operator=(const TraceFile&) = delete;
 
   void add(NodeTime now, const std::string& event, const Value& fields);
-  // A trace that cannot be written is evidence, not the system: that is logged once, the lines are
-  // lost, and the gap in `seq` tells of it when the next ones can be written.
+  // Writes the buffered lines. A failure does not stop the node: it is logged once, and the lost
+  // lines show up as a gap in `seq`.
   void flush();
 
  private:
@@ -42,10 +41,8 @@ class TraceFile {
   std::string lines_;
 };
 
-// Log lines on standard error: time, node, text.
-// Implemented in log_line.cpp.
-
-// "2026-01-31T12:00:00.123Z n1 listening on 127.0.0.1:7000". One write, so lines never mix.
+// Logs to standard error, as in "2026-01-31T12:00:00.123Z n1 listening on 127.0.0.1:7000". Each
+// line is a single write, so lines never mix. Implemented in log_line.cpp.
 void log_line(std::string_view node, std::string_view text);
 
 }  // namespace faultrig::host

@@ -1,10 +1,20 @@
-// A key-value store on chained HotStuff: of 3f + 1 nodes f may lie. In each view a leader proposes
-// a block on top of the highest certified one, and the votes for it are the certificate in the
-// next. A node that votes locks the block two below. Three certified blocks of views in a row
-// commit the first of them.
+// A key-value store on Chained HotStuff, which tolerates f Byzantine nodes out of 3f + 1. In each
+// view, the leader proposes a block that extends the highest quorum certificate (QC), and the votes
+// for it form the next block's QC. A voter locks on the block's grandparent. Three certified blocks
+// from consecutive views (a three-chain) commit the first of them.
 //
-// A leader keeps four views, which is what a commit takes; with one view each, a single silent node
-// of four would stop all commits.
+// A leader stays for four views, which is what a commit takes. With one view each, one silent node
+// out of four would prevent all commits. Nodes change leaders together: a node joins the wish of f
+// + 1 others, since one of them is correct, and moves on with a quorum.
+//
+// Messages:
+// - request: a client's request, broadcast so that any leader can propose it
+// - block -> vote: a proposal; votes go to the next view's leader
+// - wish: asks for a new leader, with the sender's highest QC
+// - fetch -> blocks: missing ancestors
+//
+// A signature (`seal`) is only a hash that includes the signer's index. Any program could compute
+// it, but the Byzantine nodes of this system never forge one.
 //
 // Source: Yin, Malkhi, Reiter, Gueta, Abraham, "HotStuff: BFT Consensus with Linearity and
 // Responsiveness" (2019).
@@ -30,16 +40,6 @@
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::hotstuff_kv {
-
-// Blocks and certificates, and what hotstuff_kv nodes say to each other and write to their disks.
-//
-//   request            of a client, to all: any leader may put it into a block
-//   block -> vote      a leader's proposal; votes go to the leader of the next view
-//   wish               for another leader, with the highest certificate of its sender
-//   fetch -> blocks    ancestors that a node has missed
-//
-// A seal stands for a signature. It is a hash with the number of its node, so any program could
-// make it; the liars of this system forge none.
 
 using View = std::int64_t;
 using Hash = std::int64_t;  // of a block; 0 is the first, which has view 0 and needs no votes
@@ -186,8 +186,7 @@ constexpr std::size_t max_fetched = 200;
 
 }  // namespace
 
-// Who leads, and what a leader proposes. Nodes leave a leader together: one joins the wish of f + 1
-// others, of whom one is honest, and follows that of a quorum.
+// --- the pacemaker and the leader ---
 
 void HotstuffNode::on_timer(TimerId) {
   set_timer(tick, config_.tick_ms);
@@ -299,7 +298,7 @@ Certificate HotstuffNode::old_certificate() {
   return old;
 }
 
-// hotstuff_kv for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =

@@ -1,9 +1,9 @@
-// A key-value store in which clients also find keys by their value. Rows lie on nodes by their key,
-// and the entries of the index by their value, so a search asks one node and a write changes three.
+// A key-value store with a global secondary index. Rows are partitioned by key and index entries by
+// value, so a search contacts one node and a write changes up to three.
 //
-// The node of a row writes the row down, and with it what the index has to learn. It tells the
-// index until that is confirmed, also after a restart, and only then answers the client. Versions
-// order what comes late or twice; an entry that is gone stays as a tombstone.
+// A row's node logs the row together with its index updates. It resends them until they are
+// acknowledged, even after a restart, and only then answers the client. Versions order late and
+// duplicate updates, and a deleted entry stays as a tombstone.
 //
 // Source: Kleppmann, "Designing Data-Intensive Applications" (2017), chapter 6.
 #include <algorithm>
@@ -95,7 +95,7 @@ bool is_search(const Value& body) {
 
 }  // namespace
 
-// indexed_kv for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<IndexNode>("indexed_kv", config_options(), bugs_named);

@@ -1,10 +1,14 @@
-// A hash table over many nodes, in which a value lies on the k nodes closest to its key. A node
-// that looks for them asks the closest ones that it knows, `alpha` at a time, hears of closer ones,
-// and goes on until the k closest that answer have all been asked. Holders store their values anew
-// from time to time, so the values follow when nodes come and go. A value never changes.
+// Kademlia: a distributed hash table that stores a value on the k nodes closest to its key. A node
+// lookup queries the closest known nodes, `alpha` at a time, and learns of closer ones, until it
+// has queried the k closest that respond. Values are immutable, and are republished periodically so
+// that they follow changes of membership.
 //
-// Every message tells its receiver of a contact. In place of the paper's refresh of buckets, a node
-// pings the nodes of its configuration in turn, which also mends a network that was cut.
+// The distance between two ids is their XOR. The routing table has one k-bucket for each bit length
+// of the distance, and a full bucket keeps its old contacts while they respond. Its operations are
+// linear in the k log n contacts.
+//
+// Every message updates the receiver's routing table. Instead of the paper's bucket refresh, a node
+// pings the configured nodes in turn, which also reconnects the network after a partition.
 //
 // Source: Maymounkov and Mazieres, "Kademlia: A Peer-to-peer Information System Based on the XOR
 // Metric" (2002).
@@ -27,11 +31,6 @@
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::kademlia {
-
-// Whom a node knows, as rules without I/O. The distance of two ids is their exclusive or. For each
-// length of a distance there is a bucket with up to k contacts, so a node knows its neighbours
-// well and some of each half of the world. A full bucket keeps its old contacts while they answer.
-// Cost: linear in the contacts, of which there are k log n.
 
 using Id = std::int64_t;
 
@@ -196,7 +195,7 @@ constexpr std::int64_t tick_ms = 25;  // finding.lua knows how long a round of p
 
 }  // namespace
 
-// The search for the nodes that are closest to a key.
+// --- node lookups ---
 
 std::vector<Place> KademliaNode::closest_of(std::vector<Place> nodes, const Value& key) const {
   const Id target = id_of_key(key);
@@ -314,8 +313,7 @@ void KademliaNode::give_up_late() {
   }
 }
 
-// kademlia for a simulation (harness/node/simulated_target.hpp), and what it promises inside: a
-// contact that answers keeps its place.
+// --- simulation, with the invariant that a responsive contact is never evicted ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =

@@ -1,5 +1,5 @@
-// Accounts as the workload `bank` knows them, spread over the nodes: what a client may ask, where
-// an account lies, and what it has at the first start.
+// The accounts of the `bank` workload: its requests, which node stores each account, and the
+// initial balances.
 #pragma once
 
 #include <fmt/format.h>
@@ -30,16 +30,17 @@ struct Accounts {
   std::int64_t accounts = 8;
   std::int64_t total = 100;
 
-  // From the options of a system that has `accounts` and `total`.
+  // Takes `accounts` and `total` from a system's options.
   template <typename Config>
   static Accounts of(const Config& config) {
     return {config.accounts, config.total};
   }
-  // Spread evenly; the first accounts have one more if the total does not divide.
+  // Returns an account's initial share of the total. The first accounts get one more if the total
+  // does not divide evenly.
   std::int64_t first_balance(std::int64_t account) const {
     return total / accounts + (account < total % accounts ? 1 : 0);
   }
-  // The first balances on that node. Account i lies on node i modulo the number of nodes.
+  // Returns the initial balances on node `place`. Account i is stored on node i modulo `nodes`.
   AccountBalances first_balances(Place place, Place nodes) const {
     AccountBalances balances;
     for (std::int64_t account = place; account < accounts; account += nodes) {
@@ -47,7 +48,7 @@ struct Accounts {
     }
     return balances;
   }
-  // Nothing for what is no transfer between two of the accounts.
+  // Parses a request. Returns nullopt unless it is a valid transfer between existing accounts.
   std::optional<MoneyOrder> order_in(const Value& request) const {
     const std::optional<MoneyOrder> order = field_from<MoneyOrder>(request);
     const bool is_good = request.string_or("type", "") == "transfer" && order &&
@@ -56,15 +57,15 @@ struct Accounts {
   }
 };
 
-// The answer to a read.
+// Returns the body of the reply to a read.
 inline Value::Map balances_body(const AccountBalances& balances) {
   Value::Map named;
   for (const auto& [account, money] : balances) named.emplace_back(std::to_string(account), money);
   return {{"type", "read_ok"}, {"balances", Value(std::move(named))}};
 }
 
-// The workload must speak of the accounts and the total that there are: else every read would look
-// wrong. Throws UsageError.
+// Throws UsageError if the workload and the target disagree on the number of accounts or the total,
+// since every read would then look wrong.
 inline void check_accounts(const Accounts& there, const NodeSettings& settings,
                            const Surroundings& around) {
   if (settings.workload != "bank") return;

@@ -1,6 +1,6 @@
-// What nodes of reference systems share: who the others are, whose message this is, sending,
-// timers, and a log on the disk whose records are acted upon once they are safe. A target derives
-// from it and says what its protocol does:
+// The base class for nodes of reference systems. It provides the list of peers, message dispatch,
+// sending, timers, and a log that calls back when a record is durable ("safe"). A target derives
+// from it and implements its protocol:
 //
 //   class MyNode final : public ClusterNode<MyNode, PeerMessage, Record, Context> {
 //    private:
@@ -12,8 +12,8 @@
 //     void handle(Place from, const Ping& ping);   // one for each struct of PeerMessage
 //   };
 //
-// PeerMessage is a variant of structs with fields, Record one such struct or a variant of them
-// (fields.hpp); Context, which must be copyable, is what waits for a record.
+// PeerMessage is a variant of structs with field lists (fields.hpp). Record is one such struct or a
+// variant of them. Context is any copyable value; it is passed from add() to on_safe().
 #pragma once
 
 #include <algorithm>
@@ -27,7 +27,7 @@
 
 namespace faultrig {
 
-using Place = NodeNumber;
+using Place = NodeNumber;  // an index into the cluster's list of nodes
 
 template <typename Derived, typename PeerMessage, typename Record, typename Context>
 class ClusterNode : public Node {
@@ -56,6 +56,7 @@ class ClusterNode : public Node {
     return std::make_unique<Derived>(static_cast<const Derived&>(*this));
   }
 
+  // Returns this node's index.
   Place place() const { return self_; }
   const NodeName& name() const { return nodes_[static_cast<std::size_t>(self_)]; }
   Place cluster_size() const { return static_cast<Place>(nodes_.size()); }
@@ -64,28 +65,30 @@ class ClusterNode : public Node {
   NodeTime now() const { return clocks_.monotonic; }
   NodeTime wall() const { return clocks_.wall; }
 
-  // The records of the log, in order. The chance handed back differs from life to life: a node is
-  // started again with the same seed.
+  // Calls `take` for each record in the log, in order. Returns a random generator that differs
+  // after each restart, although a node is restarted with the same seed.
   template <typename Take>
   Random recover(const Start& start, Take take) {
     log_.recover(start.disk, *effects_, take);
     return start.random.fork("life").fork(static_cast<std::uint64_t>(now().count()));
   }
+  // Appends a record to the log. on_safe(record, waiting) is called once it is durable.
   void add(Record record, Context waiting = {}) { log_.add(std::move(record), std::move(waiting)); }
 
-  // Nowhere when there is no such node: the number may come from a message that makes no sense.
+  // Drops the message if `peer` is out of range, since the index may come from a corrupt message.
   void send(Place peer, PeerMessage message) {
     if (peer < 0 || peer >= cluster_size()) return;
     effects_->send(self_, peer,
                    std::make_shared<const StructBody<PeerMessage>>(std::move(message)));
   }
+  // Sends to every node except this one.
   void send_to_all(PeerMessage message) {
     const auto body = std::make_shared<const StructBody<PeerMessage>>(std::move(message));
     for (Place peer = 0; peer < cluster_size(); ++peer) {
       if (peer != self_) effects_->send(self_, peer, body);
     }
   }
-  // As send, also to itself: then it is handled at once.
+  // Like send(), but a message to this node itself is handled immediately.
   void tell(Place to, PeerMessage message) {
     if (to != self_) return send(to, std::move(message));
     std::visit([this](const auto& content) { derived().handle(self_, content); }, message);
@@ -93,10 +96,11 @@ class ClusterNode : public Node {
   void answer(const Message& request, Value::Map body) {
     effects_->send(reply_to(request, std::move(body)));
   }
-  // "write_ok" to a "write".
+  // Replies with success: "write_ok" to a "write", and so on.
   void accept(const Message& request) {
     answer(request, {{"type", request.body.string_or("type", "") + "_ok"}});
   }
+  // Replies with an error.
   void refuse(const Message& request, ErrorCode code, std::string_view why) {
     effects_->send(error_reply(request, code, why));
   }
@@ -112,7 +116,7 @@ class ClusterNode : public Node {
   friend Derived;
   template <typename, typename, typename>
   friend class WriteAheadNode;
-  // `syncs` false is a planted bug: what was written counts as safe before the disk has it.
+  // If `syncs` is false (a planted bug), records count as durable without being synced.
   explicit ClusterNode(bool syncs = true, std::string log_file = "log")
       : log_(std::move(log_file), syncs) {}
 
@@ -142,10 +146,10 @@ class ClusterNode : public Node {
     for (auto& entry : safe) derived().on_safe(std::move(entry.record), std::move(entry.context));
   }
 
-  // Readers of JSON go 64 deep, and what a client says travels wrapped.
+  // The JSON parser allows 64 levels, and a client's request gets wrapped in other messages.
   static constexpr int deepest_request = 32;
 
-  Effects* effects_ = nullptr;  // of the step in progress
+  Effects* effects_ = nullptr;  // valid only during a step
   Clocks clocks_{NodeTime{}};
   Place self_ = 0;
   std::vector<NodeName> nodes_;

@@ -1,13 +1,13 @@
-// Persist before promise, for targets that keep a log of records on their disk. Whatever a node
-// must not forget goes in here, with what is to be done once it is safe:
+// A write-ahead log with group commit. A node adds each record together with a context, which says
+// what to do once the record is durable:
 //
 //   log_.add(record, context);                                      // anywhere in a step
 //   for (auto& entry : log_.safe(persisted.id)) ...                 // on Persisted, in order
 //   log_.write_out(effects);                                        // at the end of every step
 //
-// One write of the disk is under way at a time; what comes meanwhile shares the next one and its
-// sync. Record is a struct with fields (fields.hpp), or a variant of such that have a `type`;
-// Context is anything that can be copied. Cost: linear in what is written.
+// One disk write is in flight at a time, and records added meanwhile share the next write and its
+// sync. Record is a struct with a field list (fields.hpp), or a variant of such structs that have a
+// `type`. Context is any copyable type. Cost: linear in what is written.
 #pragma once
 
 #include <optional>
@@ -22,7 +22,7 @@
 
 namespace faultrig {
 
-// The bytes of a record. A target whose files are older than this kit has its own.
+// Encodes and decodes a log record. A target with a disk format of its own specialises this.
 template <typename Record>
 struct RecordForm {
   static void write(std::string& out, const Record& record) {
@@ -45,12 +45,12 @@ class DurableLog {
     Context context;
   };
 
-  // `syncs` false: nothing waits for the disk, which is a planted bug of several targets.
+  // If `syncs` is false, nothing waits for the disk. Several targets use that as a planted bug.
   explicit DurableLog(std::string file = "log", bool syncs = true)
       : file_(std::move(file)), syncs_(syncs) {}
 
-  // Gives `take` every record that survived, in order. A torn end, which was never promised to
-  // anybody, is cut off, or records behind it could not be read again.
+  // Calls `take` for every surviving record, in order. A torn tail was never acknowledged, and is
+  // cut off so that records appended later can be read.
   template <typename Take>
   void recover(const DiskImage& disk, Effects& effects, Take take) {
     const auto found = disk.find(file_);
@@ -74,6 +74,7 @@ class DurableLog {
     waiting_.push_back({std::move(record), std::move(context)});
   }
 
+  // Submits the added records to the disk, unless a write is already in flight.
   void write_out(Effects& effects) {
     if (!written_.empty() || waiting_.empty()) return;
     std::string bytes;
@@ -84,12 +85,13 @@ class DurableLog {
     effects.persist({++last_, DiskWrite::Kind::append, file_, std::move(bytes), syncs_});
   }
 
-  // What is safe now that this write is done.
+  // Removes and returns the entries that the completed write `id` has made durable.
   std::vector<Entry> safe(PersistId id) {
     if (id != last_) return {};
     return std::exchange(written_, {});
   }
-  // Without syncs nothing is said of a write, and what was written counts as safe at once.
+  // If syncing is off, no write is ever confirmed, so this removes and returns the submitted
+  // entries as if they were durable. Otherwise it returns nothing.
   std::vector<Entry> hoped_for() {
     if (syncs_) return {};
     return std::exchange(written_, {});
@@ -100,8 +102,8 @@ class DurableLog {
   std::string file_;
   bool syncs_;
   PersistId last_ = 0;
-  std::vector<Entry> waiting_;  // for the write that is under way
-  std::vector<Entry> written_;  // not known to be safe
+  std::vector<Entry> waiting_;  // not yet submitted
+  std::vector<Entry> written_;  // submitted, but not known to be durable
 };
 
 }  // namespace faultrig

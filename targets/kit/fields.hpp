@@ -1,5 +1,5 @@
-// Messages and records as plain structs with one list of their fields. From it follow the JSON of a
-// live run, the check of what arrives, and the digest of a simulated run:
+// Serialisation for messages and log records. A struct lists its fields once, and that list defines
+// its JSON in a live run, the validation of input, and its digest in a simulated run:
 //
 //   struct Ack {
 //     static constexpr std::string_view type = "ack";  // messages have one, parts of them none
@@ -8,11 +8,14 @@
 //   };
 //   using PeerMessage = std::variant<Ack, ...>;
 //
-// A field is a bool, a whole number, text, a Value, such a struct, or a vector, set, map, pair or
-// optional of these. Whole numbers are from 0 to `largest_field` unless the field says otherwise.
-// Reading is total: a body that is not exactly right gives nothing. What the fields cannot say each
-// for itself, a struct may say in `bool is_sound() const`; and it may have a `digest()` of its own.
-// Cost: linear in the content.
+// A field can be:
+// - a bool, an integer, a string, a Value or another such struct;
+// - a vector, set, map, pair, tuple or optional of these;
+// - a class that encodes itself (see ValueClass).
+//
+// Integers range from 0 to `largest_field` unless the field sets other bounds. Decoding is safe for
+// any input, and returns nullopt if it is invalid. A struct may check conditions across its fields
+// in `bool is_sound() const`, and may define its own `digest()`. Cost: linear in the content.
 #pragma once
 
 #include <algorithm>
@@ -42,7 +45,7 @@ template <typename Struct, typename T>
 struct FieldOf {
   std::string_view name;
   T Struct::*member;
-  std::int64_t low = 0;  // of whole numbers
+  std::int64_t low = 0;  // inclusive bounds for integers
   std::int64_t high = largest_field;
 };
 
@@ -57,15 +60,17 @@ concept HasFields = requires {
   T::fields;
 };
 
-// How one type becomes a Value, is read again and is hashed. `low` and `high` bound whole numbers,
-// also those within a list.
+// Encodes a type as a Value (`to`), decodes it (`from`) and hashes it (`digest`). `low` and `high`
+// bound integers, including those inside a list.
 template <typename T>
 struct FieldForm;
 
+// Encodes `content` as a Value.
 template <typename T>
 Value field_value(const T& content) {
   return FieldForm<T>::to(content);
 }
+// Decodes a T. Returns nullopt if `value` is not a valid one.
 template <typename T>
 std::optional<T> field_from(const Value& value, std::int64_t low = 0,
                             std::int64_t high = largest_field) {
@@ -117,7 +122,7 @@ struct FieldForm<std::string> {
   }
 };
 
-// Nil says that there is none, so the content is never nil itself.
+// An empty optional is encoded as nil, so the content must never be nil itself.
 template <typename T>
 struct FieldForm<std::optional<T>> {
   static Value to(const std::optional<T>& held) { return held ? field_value(*held) : Value(); }
@@ -188,7 +193,7 @@ struct FieldForm<T> {
   static Value to(const T& content) { return Value(map_of(content)); }
   static Value::Map map_of(const T& content) {
     Value::Map map;
-    map.reserve(std::tuple_size_v<decltype(T::fields)> + 1);  // with a `type`
+    map.reserve(std::tuple_size_v<decltype(T::fields)> + 1);  // one more for `type`
     std::apply(
         [&](const auto&... each) {
           (map.emplace_back(std::string(each.name), field_value(content.*each.member)), ...);
@@ -229,7 +234,7 @@ struct FieldForm<T> {
   }
 };
 
-// The body of a message; its `type` says which struct it is.
+// Encodes a message as a body whose `type` identifies the struct.
 template <HasFields... Structs>
 Value body_of(const std::variant<Structs...>& message) {
   return std::visit(
@@ -241,7 +246,7 @@ Value body_of(const std::variant<Structs...>& message) {
       message);
 }
 
-// Nothing when the body is none of these structs in every field.
+// Decodes a message body. read() returns nullopt unless it is a valid encoding of an alternative.
 template <typename PeerMessage>
 struct BodyReader;
 template <HasFields... Structs>
@@ -260,7 +265,7 @@ struct BodyReader<std::variant<Structs...>> {
   }
 };
 
-// A message between nodes as a simulation hands it on: the struct itself.
+// A message body that holds the struct itself, so that a simulation need not encode it.
 template <typename PeerMessage>
 class StructBody final : public NativeBody {
  public:
@@ -270,7 +275,7 @@ class StructBody final : public NativeBody {
             message_.index(),
             std::visit([]<typename T>(const T& content) { return FieldForm<T>::digest(content); },
                        message_))) {}
-  // For whoever knows which of the structs it is.
+  // Avoids the visit when the caller knows which alternative it has.
   template <typename T>
   StructBody(std::in_place_type_t<T> kind, std::type_identity_t<T>&& content)
       : message_(kind, std::move(content)),
@@ -284,8 +289,8 @@ class StructBody final : public NativeBody {
   std::uint64_t digest_;
 };
 
-// Calls `handle` with the struct that the message holds, in whatever form it came; a body that is
-// none is ignored, as the node contract asks.
+// Calls `handle` with the struct in the message, decoding it first if necessary. Ignores an invalid
+// body, as the node contract requires.
 template <typename PeerMessage, typename Handle>
 void handle_message(const Message& message, const Handle& handle) {
   // No class derives from it, so this is dynamic_cast at the price of a comparison.
@@ -297,14 +302,8 @@ void handle_message(const Message& message, const Handle& handle) {
   if (read) std::visit(handle, *read);
 }
 
-// More that can be a field of a message or a record (fields.hpp):
-// - a tuple, said as a list of its parts;
-// - a struct with fields that says `static constexpr bool is_row = true;`, said likewise: [7, 2];
-// - a class that says itself as a Value. It has `Value to_value() const`, `static std::optional<T>
-//   from_value(const Value&)`, which gives nothing for what to_value never says, and `std::uint64_t
-//   digest() const`, equal for equal contents.
-
-// A part of a list, with the bounds of its numbers.
+// The destination for one element of a list that is being decoded, with the bounds for its
+// integers.
 template <typename T>
 struct ListPart {
   T& part;
@@ -317,7 +316,7 @@ struct ListPart {
     return true;
   }
 };
-// False when the value is no list of just these parts.
+// Decodes a list into `parts`. Returns false if its length or any element is wrong.
 template <typename... Parts>
 bool take_list(const Value& value, const ListPart<Parts>&... parts) {
   if (!value.is_list() || value.as_list().size() != sizeof...(Parts)) return false;
@@ -347,6 +346,8 @@ struct FieldForm<std::tuple<Parts...>> {
   }
 };
 
+// A struct that declares `static constexpr bool is_row = true;` is encoded like a tuple, as a list
+// without field names: [7, 2].
 template <typename T>
 concept IsRow = HasFields<T> && T::is_row;
 
@@ -369,6 +370,8 @@ struct FieldForm<T> {
   }
 };
 
+// A class that encodes itself. from_value must return nullopt for anything that to_value never
+// produces, and equal contents must have equal digests.
 template <typename T>
 concept ValueClass = requires(const T& content, const Value& value) {
   { content.to_value() } -> std::same_as<Value>;
@@ -385,19 +388,14 @@ struct FieldForm<T> {
   static std::uint64_t digest(const T& content) { return content.digest(); }
 };
 
-// Structs with fields that say little: messages that are a number and no more,
-//
-//   using Ping = NumberMessage<"ping">;
-//
-// and the Record of a node that writes nothing down.
-
-// A text that tells types apart.
+// A string literal as a template argument, which gives a message its `type`.
 template <std::size_t size>
 struct TypeName {
   char text[size] = {};
   constexpr TypeName(const char (&letters)[size]) { std::copy_n(letters, size, text); }
 };
 
+// A message that holds only a number: `using Ping = NumberMessage<"ping">;`.
 template <TypeName name>
 struct NumberMessage {
   static constexpr std::string_view type = name.text;
@@ -405,20 +403,14 @@ struct NumberMessage {
   static constexpr auto fields = std::tuple(field("number", &NumberMessage::number));
 };
 
+// The Record type for a node that persists nothing.
 struct NoRecord {
   static constexpr auto fields = std::tuple();
 };
 
-// The content of structs with fields (fields.hpp) as one row of parts, in the order of their lists
-// and without names: for bytes on a disk, and for hashes.
-//
-// - `pour(content, sink)` tells a sink every part: number(n) or text(s), and before the items of a
-//   list size(n).
-// - `draw<Content>(source)` makes the content again of what the source gives back: number(low,
-//   high), text() and size(). Its good() is false once something was wrong.
-//
-// Bools and enumerations are numbers. Cost: linear in the content.
-
+// Writes `content` to `sink` as a flat sequence without field names, for disk formats and hashes.
+// It calls sink.number(n) for integers, bools and enums, sink.text(s) for strings, and sink.size(n)
+// before the items of a list. Cost: linear in the content.
 template <typename T, typename Sink>
 void pour(const T& content, Sink& sink) {
   if constexpr (HasFields<T>) {
@@ -433,6 +425,8 @@ void pour(const T& content, Sink& sink) {
   }
 }
 
+// Reads back a T that `pour` wrote. `source` provides number(low, high), text() and size(), and its
+// good() is false after any error.
 template <typename T, typename Source>
 T draw(Source& source, std::int64_t low = 0, std::int64_t high = largest_field) {
   T content{};

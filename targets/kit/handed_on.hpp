@@ -1,6 +1,6 @@
-// Requests that are forwarded to another node. The node that a client has asked hands the body on
-// with a number, and finds the client again by it. No other node and no earlier life uses these
-// numbers, so whoever answers can tell what the network repeats.
+// Forwarding of client requests to another node. The forwarding node gives each request a number,
+// by which it finds the client when the reply arrives. Numbers are unique across nodes and
+// restarts, so the receiver can detect duplicates.
 #pragma once
 
 #include <cstdint>
@@ -25,15 +25,17 @@ struct HandedOn {
 struct HandedBack {
   static constexpr std::string_view type = "handed_back";
   std::int64_t number = 0;
-  Value body;  // of the answer
+  Value body;  // the reply for the client
   static constexpr auto fields =
       std::tuple(field("body", &HandedBack::body), field("number", &HandedBack::number));
 };
 
+// The client requests that this node has forwarded and not yet answered.
 class WaitingClients {
  public:
+  // Picks a random starting number. Call it whenever the node starts.
   void begin(Random& rng) { last_ = rng.between(1, std::int64_t{1} << 52); }
-  // The number that its request goes on with.
+  // Remembers a client's request, and returns the number to forward it with.
   std::int64_t add(const Message& client, NodeTime now) {
     clients_.emplace(++last_, std::pair(client, now));
     return last_;
@@ -46,7 +48,7 @@ class WaitingClients {
     return taken;
   }
   bool has(std::int64_t number) const { return clients_.contains(number); }
-  // Those who have waited since before that time.
+  // Removes and returns the requests that were added before `time`.
   std::vector<Message> take_late(NodeTime time) {
     std::vector<Message> late;
     std::erase_if(clients_, [&](const auto& entry) {

@@ -1,9 +1,9 @@
-// Registers behind a chain of blocks, for systems that agree on one block after the other by rounds
-// of votes: what they vote on, how votes are kept, and what a decision does. Who may vote, and what
-// a quorum is, is the system's own affair.
+// Registers on top of a blockchain, for systems that agree on one block at a time in rounds of
+// votes. It defines blocks, vote tallies and the execution of a decided block. Each system defines
+// its own voters and quorums.
 //
-// A vote carries its whole block, so whoever has a quorum has the block too. A list of voters
-// stands for their signatures; the liars of these systems forge none.
+// A vote carries its whole block, so a node that has a quorum also has the block. A list of voters
+// stands for their signatures, which the Byzantine nodes of these systems never forge.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,8 @@
 
 namespace faultrig::ledger {
 
-inline constexpr std::int64_t max_per_count = 1'000'000'000;  // rounds, seats
+// the upper bound for rounds and weights
+inline constexpr std::int64_t max_per_count = 1'000'000'000;
 
 struct Block {
   std::vector<HandedOn> requests;
@@ -28,13 +29,13 @@ struct Block {
   static constexpr auto fields =
       std::tuple(field("maker", &Block::maker), field("requests", &Block::requests));
 };
-// Above 0; 0 for none.
+// Returns a positive hash, or 0 if there is no block.
 std::int64_t hash_of(const std::optional<Block>& block);
 
-// Heights and rounds count from 1.
+// What a vote is cast for. Heights and rounds count from 1.
 struct Ballot {
   std::int64_t height = 0, round = 0, step = 0;
-  std::optional<Block> block;  // none: a vote against all
+  std::optional<Block> block;  // nullopt is a nil vote
   static constexpr auto fields = std::tuple(
       field("block", &Ballot::block), field("height", &Ballot::height),
       field("round", &Ballot::round, 1, max_per_count), field("step", &Ballot::step, 0, 9));
@@ -48,15 +49,16 @@ struct Votes {
 
   std::int64_t weight() const;
 };
-using Behind = NumberMessage<"behind">;  // the height that its sender has yet to decide
+using Behind = NumberMessage<"behind">;  // requests the decisions from this height on
 struct Decisions {
   static constexpr std::string_view type = "decisions";
-  std::vector<Votes> quorums;  // of heights in a row
+  std::vector<Votes> quorums;  // for consecutive heights
   static constexpr auto fields = std::tuple(field("quorums", &Decisions::quorums));
 };
 
 // The votes of one height, by round, step and the hash of the block.
 using Tally = std::map<std::tuple<std::int64_t, std::int64_t, std::int64_t>, Votes>;
+// Returns the tally's entry for the ballot, creating it if necessary.
 Votes& votes_for(const Ballot& ballot, Tally& tally);
 
 class Ledger {
@@ -65,23 +67,25 @@ class Ledger {
   std::int64_t height() const { return std::ssize(chain_) + 1; }  // to be decided next
   std::int64_t last_hash() const { return last_hash_; }
 
-  // What all nodes are to get of the request of a client.
+  // Remembers the waiting client, and returns its request in the form to broadcast.
   HandedOn hand_on(const Message& request, NodeTime now);
+  // Adds the request to the pool for future blocks, unless it has been executed.
   void offer(const HandedOn& request, NodeTime now);
   bool has_work() const { return !pending_.empty(); }
   Block next_block(std::int64_t maker) const;
-  // Forgets requests that have waited for two seconds; gives the clients of this node among them.
+  // Drops requests that have waited for two seconds, and returns those from this node's clients.
   std::vector<Message> give_up(NodeTime now);
 
-  // Carries the block out; gives the answers for clients of this node. Requires a block.
+  // Appends and executes the decided block, which must not be nil. Returns the requests of this
+  // node's clients with their replies.
   std::vector<std::pair<Message, Value::Map>> append(const Votes& quorum);
-  // Some hundred at most. Requires 0 < from.
+  // Returns up to 200 decisions, starting at height `from`. Requires 0 < from.
   Decisions decisions_from(std::int64_t from) const;
 
  private:
   std::vector<Votes> chain_;
   std::int64_t last_hash_ = 0;
-  std::map<std::int64_t, std::pair<HandedOn, NodeTime>> pending_;  // by number, and since when
+  std::map<std::int64_t, std::pair<HandedOn, NodeTime>> pending_;  // by number, with arrival time
   std::set<std::int64_t> executed_;
   RegisterMap values_;
   WaitingClients clients_;

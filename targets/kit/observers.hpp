@@ -13,9 +13,8 @@
 
 namespace faultrig {
 
-// What an observer of a cluster has found: the first violation of each property, in the order of
-// discovery. The parts of an observer share one.
-
+// The first violation of each property, in the order of discovery. The parts of an observer share
+// one instance.
 class Findings {
  public:
   void report(Violation violation) {
@@ -32,9 +31,7 @@ class Findings {
   std::set<std::string> reported_;
 };
 
-// Formats findings: "{} drops {} of key {}", with the parts put in. A node is said by its name,
-// whatever has a to_string() by that.
-
+// Returns a formattable form of `part`: its name(), else its to_string(), else the value itself.
 template <typename T>
 auto in_words(const T& part) {
   if constexpr (requires { part.name(); }) {
@@ -46,7 +43,7 @@ auto in_words(const T& part) {
   }
 }
 
-// The text with each {} in it replaced by the next part.
+// Returns `text` with each {} replaced by the next part, as in "{} drops {} of key {}".
 template <typename... Parts>
 std::string tell(std::string_view text, const Parts&... parts) {
   return fmt::format(fmt::runtime(text), in_words(parts)...);
@@ -58,9 +55,8 @@ void report(Findings& findings, std::string property, std::vector<std::string> c
   findings.report(std::move(property), tell(text, parts...), std::move(circumstances));
 }
 
-// An observer that looks at nodes alone, not at what clients ask: it says in after_step() what must
-// hold, and reports to findings_ what does not.
-
+// A base for observers that check only node states and ignore clients. A subclass implements
+// after_step() and reports violations to findings_.
 class StepWatch : public ClusterObserver {
  public:
   void on_request(const Message&) override {}

@@ -16,9 +16,7 @@
 
 namespace faultrig {
 
-// Two options of a node of which one has to be smaller, as a time between signs of life and the
-// time after which a silent node counts as dead.
-
+// Two options of which one must be smaller, such as a heartbeat interval and a failure timeout.
 template <typename Config>
 struct OptionOrder {
   std::string_view smaller_name;
@@ -28,7 +26,7 @@ struct OptionOrder {
   std::string_view why;
 };
 
-// From now on the target refuses settings in which it is not; throws UsageError then.
+// Sets the target's `check` to throw UsageError for settings that violate `order`.
 template <typename Config>
 void expect_order(SimulatedTarget& target, const std::vector<ConfigOptionOf<Config>>& options,
                   const OptionOrder<Config>& order) {
@@ -43,11 +41,8 @@ void expect_order(SimulatedTarget& target, const std::vector<ConfigOptionOf<Conf
   };
 }
 
-// An option of a reference system that is one of a few words, each of which stands for the value of
-// an enumeration, in its order.
-
-// `what` is said of a word that is none of them: "conflict rule". Throws UsageError, with the
-// nearest word.
+// Parses an enum option: sets `choice` to the index of `said` in `words`. Throws UsageError with a
+// suggestion if it is not there. `what` names the option in that message, as in "conflict rule".
 template <typename Choice>
 void choose(Choice& choice, std::string_view what, const Value& said,
             const std::vector<std::string>& words) {
@@ -59,10 +54,8 @@ void choose(Choice& choice, std::string_view what, const Value& said,
   choice = static_cast<Choice>(at - words.begin());
 }
 
-// How many Byzantine nodes a cluster tolerates, for systems whose options name them.
-
-// `liars` are numbers of nodes, 0 for none, and `options` says in words where they come from.
-// Throws UsageError for a node that is not there, and for too many.
+// Throws UsageError if a Byzantine node does not exist, or if there are fewer than 3f + 1 nodes.
+// `liars` holds node numbers from 1, and 0 is ignored. `options` names the options that set them.
 inline void check_byzantine_nodes(std::set<std::int64_t> liars, std::size_t nodes,
                                   std::string_view options) {
   liars.erase(0);

@@ -1,6 +1,6 @@
-// What a read without a key is about. A g-set and a g-counter of Maelstrom are both read by
-// {type: "read"} alone, so a node that serves both must be told: by the request, whose `of` is
-// "set" or "counter", or else by the workload that its clients run (--workload).
+// Decides which object a read without a key refers to. Maelstrom reads both a g-set and a g-counter
+// with a bare {type: "read"}. A node that serves both uses the request's `of` field ("set" or
+// "counter"), or else the workload that its clients run (--workload).
 #pragma once
 
 #include <optional>
@@ -12,11 +12,11 @@ namespace faultrig {
 
 enum class ReadSubject { key, set, counter };
 
-// What clients of that workload mean by a read without a key: `key` when they always name one.
+// Returns what a keyless read means in that workload, or `key` if its reads always have a key.
 ReadSubject keyless_subject(std::string_view workload);
-// The subject of a read: its key, or what its `of` says. Nothing when it has neither.
+// Returns the subject given by the read's `key` or `of` field, or nullopt if it has neither.
 std::optional<ReadSubject> subject_of(const Value& read);
-// A read that says neither is given the `of`; any other body stays as it is.
+// Returns `body`, with `of` set from `keyless` if it is a read that has neither field.
 Value with_subject(const Value& body, ReadSubject keyless);
 
 }  // namespace faultrig

@@ -2,10 +2,10 @@
 // failure where it is torn.
 //
 // A record is: length (4 bytes, little endian), CRC-32C of the payload (4 bytes), payload. Reading
-// goes up to the first record that is short, whose checksum is wrong, or which its reader refuses.
-// After a power loss that is the torn tail, which was never promised to anybody. A bit that flips
-// in the middle looks the same from here, and costs promised records (Alagappan et al.,
-// "Protocol-Aware Recovery", FAST 2018).
+// stops at the first record that is short, has a wrong checksum or is rejected by its reader. After
+// a power failure that is the torn tail, which was never acknowledged. A bit flip in the middle
+// looks the same, and loses acknowledged records (Alagappan et al., "Protocol-Aware Recovery", FAST
+// 2018).
 #pragma once
 
 #include <cstddef>
@@ -23,8 +23,8 @@ struct TornTail {
   std::string why;
 };
 
-// The payload goes right behind a header that is filled in when it is known: begin, append the
-// payload to `out`, end with what begin gave.
+// begin_record reserves a header in `out`. Append the payload, and then pass the returned offset to
+// end_record, which fills in the header.
 std::size_t begin_record(std::string& out);
 void end_record(std::string& out, std::size_t begun);
 
@@ -35,18 +35,16 @@ void append_record(std::string& out, WritePayload write) {
   end_record(out, begun);
 }
 
-// Gives the payloads to `take`, in order; it says why one cannot be what a node wrote, and nothing
-// when it has taken it. Total: any bytes give the longest good beginning.
+// Calls `take` for each payload in the longest valid prefix of any bytes, and returns the torn
+// tail, if any. `take` returns an empty string to accept a payload, or the reason for rejecting it.
 std::optional<TornTail> read_records(std::string_view bytes,
                                      const std::function<std::string(std::string_view)>& take);
 
-// CRC-32C (Castagnoli), as in iSCSI (RFC 3720, appendix B.4). By the processor's own instruction
-// where it has one, some three bytes a cycle; else eight bytes a turn by eight tables: Kounavis and
-// Berry, "A Systematic Approach to Building High Performance Software-Based CRC Generators" (2005).
-// Implemented in crc32c.cpp.
-
+// Returns the CRC-32C (Castagnoli), as in iSCSI (RFC 3720, appendix B.4). It uses the processor's
+// instruction if there is one, at about three bytes per cycle. Implemented in crc32c.cpp.
 std::uint32_t crc32c(std::string_view bytes);
-// The same on any machine.
+// The portable fallback, which uses slicing-by-8: Kounavis and Berry, "A Systematic Approach to
+// Building High Performance Software-Based CRC Generators" (2005).
 std::uint32_t crc32c_by_tables(std::string_view bytes);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// Registers that are read, written, and compared and set: what clients of workload `register` ask
-// of a key-value store, with the answers and error codes of Maelstrom's lin-kv.
+// Read, write and compare-and-set on a map of registers. These are the requests of the `register`
+// workload, with the replies and error codes of Maelstrom's lin-kv.
 #pragma once
 
 #include <map>
@@ -13,12 +13,12 @@ using RegisterMap = std::map<Value, Value>;
 
 struct RegisterProblem {
   ErrorCode code{};
-  std::string text = {};  // empty: there is none
+  std::string text = {};  // empty if the request is valid
 };
-// Why the body is none of read {key}, write {key, value} and cas {key, from, to}.
+// Checks that the request is read {key}, write {key, value} or cas {key, from, to}.
 RegisterProblem problem_of_register_request(const Value& request);
 
-// Gives the body of the answer. A request that is none of those changes nothing.
+// Executes the request and returns the body of the reply. An invalid request changes nothing.
 Value::Map carry_out(RegisterMap& registers, const Value& request);
 
 }  // namespace faultrig

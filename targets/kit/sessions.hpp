@@ -3,18 +3,18 @@
 //
 //   return sessions.reply_once(client, id, fingerprint, [&] { return execute(...); });
 //
-// Source: Ongaro's dissertation on Raft (2014), section 6.3. A session is the client's name
-// (`src`), a request its msg_id, which a client must not use twice. Every node that executes the
-// same requests in the same order remembers and forgets the same, and a snapshot carries it.
+// Source: Ongaro's dissertation on Raft (2014), section 6.3. A session is identified by the
+// client's name (`src`), and a request by its msg_id, which a client must not reuse. A fingerprint
+// of the request detects reuse anyway, as happens when people type requests by hand. Eviction is
+// deterministic, so all replicas agree, and snapshots include the sessions.
 //
-// Bounds. Replies: the last `max_replies` of all clients; when one is forgotten, its client's
-// floor rises to that msg_id, and an unknown request at or below the floor may have taken effect,
-// so it is refused with an indefinite error instead of being done again. Clients: the
-// `max_clients` used last; forgetting a client loses its floor, so a repeat that arrives after
-// that many other clients have written would be done again. Somebody who reuses a msg_id for
-// another request (people typing by hand do) is told apart by a fingerprint of the request. Cost:
-// O(log n) a request, O(1) where a client counts upwards; a new client beyond the limit costs one
-// pass over the clients, to_value sorts them.
+// The last `max_replies` replies are kept, across all clients. Evicting one raises its client's
+// floor to that msg_id. An unknown request at or below the floor may have taken effect, so it gets
+// an indefinite error. The `max_clients` most recent clients are kept. Evicting a client loses its
+// floor, so a duplicate that arrives after that is executed again.
+//
+// Cost: O(log n) per request, or O(1) if a client's ids increase. A new client beyond the limit
+// costs one pass over the clients, and to_value sorts them.
 #pragma once
 
 #include <fmt/format.h>
@@ -43,7 +43,7 @@ namespace faultrig {
 struct SessionLimits {
   std::size_t max_replies = 4096;
   std::size_t max_clients = 10000;
-  bool answers_repeats = true;  // off is a planted bug: every request is a new one
+  bool answers_repeats = true;  // false is a planted bug: duplicates are not detected
 };
 
 class Sessions {
@@ -51,19 +51,19 @@ class Sessions {
   explicit Sessions(SessionLimits limits) : limits_(limits) {}
   const SessionLimits& limits() const { return limits_; }
 
-  // The reply to a request that was done before, or an error where nobody knows any more whether
-  // it was; nothing when it is to be done.
+  // Returns the cached reply to a duplicate, an error if the request is too old to tell, or nullopt
+  // if it should be executed.
   std::optional<Value> reply_to(const std::string& client, std::int64_t id,
                                 std::uint64_t fingerprint) const {
     const auto at = clients_.find(client);
     return at == clients_.end() ? std::nullopt : reply_in(*at, id, fingerprint);
   }
-  // The reply is a body, so a map.
+  // Caches the reply, which must be a map.
   void remember(const std::string& client, std::int64_t id, std::uint64_t fingerprint,
                 Value reply) {
     remember(session_of(client), {id, fingerprint, 0, std::move(reply)});
   }
-  // Both of these: `execute` gives the reply to what was not done before.
+  // Returns what reply_to() finds. For a new request, calls `execute` and caches its reply.
   template <typename Execute>
   Value reply_once(const std::string& client, std::int64_t id, std::uint64_t fingerprint,
                    const Execute& execute) {
@@ -75,7 +75,7 @@ class Sessions {
     return *std::move(reply);
   }
 
-  // Equal contents have equal digests, however they came about. Kept up to date, so O(1).
+  // Returns a hash of the contents, in O(1). Equal contents have equal digests.
   std::uint64_t digest() const { return combine(digest_, next_order_); }
   std::size_t replies() const { return replies_; }
   std::size_t clients() const { return clients_.size(); }
@@ -93,8 +93,8 @@ class Sessions {
         stored, {}, [](const StoredClient& client) -> auto& { return std::get<0>(client); });
     return Value::map({{"next", next_order_}, {"clients", field_value(stored)}});
   }
-  // Nothing when the value was not made by to_value, or holds a reply that is no body. What is
-  // beyond the limits is forgotten, the oldest first. Cost: O(n log n).
+  // Returns nullopt if the value is not from to_value, or holds a reply that is not a map. Evicts
+  // the oldest entries beyond `limits`. Cost: O(n log n).
   static std::optional<Sessions> from_value(const Value& value, SessionLimits limits) {
     const Value* next = value.find("next");
     const Value* clients = value.find("clients");
@@ -136,7 +136,7 @@ class Sessions {
   }
 
  private:
-  // In a snapshot, where fingerprints and orders are signed numbers of the same bits.
+  // The snapshot format. Fingerprints and orders are stored as signed integers with the same bits.
   using StoredReply = std::tuple<std::int64_t, std::uint64_t, std::uint64_t, Value>;
   using StoredClient =
       std::tuple<std::string, std::int64_t, std::uint64_t, std::vector<StoredReply>>;
@@ -147,32 +147,32 @@ class Sessions {
     return std::ranges::adjacent_find(replies, std::greater_equal(), id) == replies.end() &&
            std::ranges::all_of(replies, is_body);
   }
-  // From which order on the `most` newest are; `orders` has the newest first.
+  // Returns the lowest order to keep so that at most `most` remain. `orders` is descending.
   static std::uint64_t first_kept(const std::vector<std::uint64_t>& orders, std::size_t most) {
     return orders.size() > most ? orders[most] + 1 : 0;
   }
   struct Reply {
     std::int64_t id = 0;
     std::uint64_t fingerprint = 0;
-    std::uint64_t order = 0;
+    std::uint64_t order = 0;  // a sequence number across all clients
     Value body;
     std::uint64_t digest = 0;
   };
   struct Client {
-    std::int64_t floor = -1;
+    std::int64_t floor = -1;  // the highest msg_id whose reply was evicted
     std::uint64_t last_order = 0;
     std::uint64_t name_hash = 0;
     std::uint64_t digest = 0;   // without the replies
     std::deque<Reply> replies;  // by id
   };
+  // Identifies a reply in the eviction queue.
   struct Place {
     std::uint64_t order = 0;
     std::string client;
     std::int64_t id = 0;
   };
 
-  // Where the reply to `id` is among those of a client, or would be. Mostly the number is a new
-  // one.
+  // Returns the lower bound of `id` in a client's replies. The common case is a new highest id.
   template <typename Replies>
   static std::ranges::iterator_t<Replies> place_among(Replies& replies, std::int64_t id) {
     if (replies.empty() || replies.back().id < id) return replies.end();
@@ -199,7 +199,7 @@ class Sessions {
                     "is not known",
                     id, name)));
   }
-  // The newest of all.
+  // Stores the reply as the newest one, and evicts whatever exceeds the limits.
   void remember(Named& session, Reply reply) {
     reply.order = next_order_++;
     put(session, std::move(reply));
@@ -242,7 +242,7 @@ class Sessions {
         combine(combine(client.name_hash, static_cast<std::uint64_t>(floor)), last_order);
     digest_ += client.digest;
   }
-  // Whether the reply to the request of that order was forgotten, or given anew since.
+  // Returns whether the reply has been evicted or replaced since it was queued.
   bool is_outdated(const Place& place) const {
     const auto client = clients_.find(place.client);
     if (client == clients_.end()) return true;
@@ -279,15 +279,14 @@ class Sessions {
 
   SessionLimits limits_;
   std::unordered_map<std::string, Client, NameHash, SameName> clients_;
-  // By age, one for each remembered reply and some that are outdated. What is forgotten next is a
-  // function of what is remembered, which is all that a snapshot carries. Empty until something has
-  // to be forgotten.
+  // The eviction queue, oldest first. It has every cached reply and some outdated entries. It can
+  // be rebuilt from the replies, so snapshots omit it, and it stays empty until the first eviction.
   std::deque<Place> order_;
   bool is_order_kept_ = false;
   std::size_t replies_ = 0;
   std::uint64_t next_order_ = 1;
   std::uint64_t digest_ = 0;  // the sum over clients and replies
-  Value last_body_;           // that was put in, and its hash
+  Value last_body_;           // the last reply stored; last_hash_ caches its hash
   std::uint64_t last_hash_ = stable_hash(Value());
 };
 

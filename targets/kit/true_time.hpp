@@ -1,7 +1,7 @@
-// What time it is by the clock of the first node, as an interval that surely has it. A node asks
-// for the time again and again. The answer was right at some moment since the question, and from
-// then on the uncertainty grows: of two monotonic clocks one may run up to `ratio` times as fast as
-// the other. All times are nanoseconds.
+// TrueTime: an interval that is guaranteed to contain the time of the time master, which is the
+// first node. Each node polls the master. A reply was correct at some moment since the request, and
+// the uncertainty grows from then on, because one monotonic clock may run up to `ratio` times as
+// fast as another. All times are nanoseconds.
 //
 // Source: Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012), section 3.
 #pragma once
@@ -17,7 +17,7 @@ namespace faultrig {
 
 struct AskTime {
   static constexpr std::string_view type = "ask_time";
-  std::int64_t asked = 0;  // by the clock of whoever asks
+  std::int64_t asked = 0;  // when it was sent, by the sender's clock
   static constexpr auto fields = std::tuple(field("asked", &AskTime::asked));
 };
 struct TimeAnswer {
@@ -35,14 +35,15 @@ class TrueTime {
  public:
   explicit TrueTime(std::int64_t ratio) : ratio_(ratio) {}
 
-  // `asked` and `answered` are by the node's own clock: when the question went out, and when the
-  // answer came.
+  // Adopts the master's `time` if that narrows the interval. `asked` and `answered` are the local
+  // times at which the request left and the reply arrived.
   void learn(std::int64_t asked, std::int64_t answered, std::int64_t time) {
     if (!known_ || now(answered).latest - now(answered).earliest > ratio_ * (answered - asked)) {
       known_ = {asked, answered, time};
     }
   }
   bool is_known() const { return known_.has_value(); }
+  // Returns the paper's TT.now() at local time `own`. Requires is_known().
   TimeInterval now(std::int64_t own) const {
     const auto& [asked, answered, time] = *known_;
     return {time + (own - answered) / ratio_, time + ratio_ * (own - asked)};

@@ -1,7 +1,7 @@
-// Values as bytes, for the disk: a tag, then the content; numbers of any size in base 128, lowest
-// digits first. Equal values give equal bytes, but for numbers of two kinds (2 and 2.0). Reading is
-// total: bytes that no writer made give nothing. Cost: linear, without going through text (a log
-// entry is written in a tenth of the time that its JSON takes).
+// A binary encoding of Values, for the disk: a tag, then the content. Numbers are little-endian
+// base-128 varints. Equal values have equal bytes, except for numbers of different kinds (2 and
+// 2.0). Decoding is safe for any input. Cost: linear; a log entry is written in a tenth of the time
+// that its JSON takes.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +17,11 @@ void append_number(std::string& out, std::uint64_t number);
 void append_text(std::string& out, std::string_view text);
 void append_value(std::string& out, const Value& value);
 
-// Readers go 64 deep; whoever wraps a value that came from outside must leave room for that.
+// Returns whether the value is nested more than `depth` levels. Decoders allow 64, so code that
+// wraps an external value must leave room.
 bool is_deeper_than(const Value& value, int depth);
 
-// Reads what those wrote, one after the other; once something is wrong, all is.
+// Reads what the append functions wrote, in order. After the first error, good() stays false.
 class ByteReader {
  public:
   explicit ByteReader(std::string_view bytes) : rest_(bytes) {}
@@ -31,10 +32,10 @@ class ByteReader {
 
   bool good() const { return good_; }
   bool is_done() const { return good_ && rest_.empty(); }
-  std::string_view rest() const { return rest_; }  // that was not read yet
+  std::string_view rest() const { return rest_; }  // the unread bytes
 
  private:
-  static constexpr int deepest = 64;  // as the readers of JSON
+  static constexpr int deepest = 64;  // the same nesting limit as for JSON
   Value value(int depth);
   Value list(int depth);
   Value map(int depth);

@@ -1,5 +1,6 @@
-// A ClusterNode that says nothing before its disk has all that it knew when it said it. A protocol
-// on top of it is written as if the disk took no time, and no restart takes back a word:
+// A ClusterNode that holds back all output until the records logged before it are durable. A
+// protocol can then be written as if the disk were instant, and a restart never contradicts a
+// message:
 //
 //   void apply(const Promised& record);   // one for each struct of Record: changes the state
 //
@@ -27,14 +28,15 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
   using Base = ClusterNode<Derived, PeerMessage, Record, bool>;
 
  protected:
-  // As ClusterNode::recover. What `apply` says meanwhile was said in an earlier life, and is
-  // dropped.
+  // Applies the logged records, and returns the generator from ClusterNode::recover. Output that
+  // `apply` produces meanwhile belongs to an earlier incarnation, and is dropped.
   Random replay(const Start& start) {
     Random rng = this->recover(start, [this](const Record& record) { take(record); });
     outbox_.clear();
     return rng;
   }
-  // `is_written` false is a planted bug: the record is in memory only.
+  // Logs the record and applies it at once. If `is_written` is false (a planted bug), it is only
+  // applied.
   void keep(const Record& record, bool is_written = true) {
     if (is_written) {
       this->add(record);
@@ -43,18 +45,20 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
     take(record);
   }
 
+  // Sends the message once all records logged so far are durable.
   void post(Place to, PeerMessage message) {
     outbox_.emplace_back(kept_, ToPeer{to, std::move(message)});
   }
-  // Also to itself.
+  // Posts to every node, including this one.
   void post_to_all(PeerMessage message) { post(everybody, std::move(message)); }
   void reply(const Message& client, Value::Map body) {
     outbox_.emplace_back(kept_, ToClient{client, std::move(body)});
   }
+  // Replies with an error.
   void decline(const Message& client, ErrorCode code, std::string why) {
     reply(client, error_body(code, std::move(why)));
   }
-  // A line of the trace, which rules may take for a promise.
+  // Emits a trace event once all records so far are durable, so that rules can rely on it.
   void announce(std::string event, Value::Map fields) {
     outbox_.emplace_back(kept_, ToTrace{std::move(event), std::move(fields)});
   }
@@ -100,8 +104,8 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
     }
   }
 
-  std::int64_t kept_ = 0, safe_ = 0;                  // records of this life
-  std::deque<std::pair<std::int64_t, Word>> outbox_;  // each with the records that it waits for
+  std::int64_t kept_ = 0, safe_ = 0;                  // records logged and synced since the start
+  std::deque<std::pair<std::int64_t, Word>> outbox_;  // with the value of safe_ that each needs
 };
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// The machine of lock_service: locks with leases and fencing tokens, and what they guard: a value
-// for each lock, which refuses writers whose token is older than one that it has seen.
+// The replicated state machine of lock_service: locks with leases and fencing tokens. Each lock
+// guards a value, which rejects a writer whose token is older than one that it has seen.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -66,7 +66,7 @@ Value::Map refused(std::string why) {
 
 }  // namespace
 
-// lock_service for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<paxos::PaxosNode<Locks>, paxos::PaxosObserver<Locks>>(

@@ -2,10 +2,10 @@
 //
 // Source: Dean, Ghemawat, "MapReduce: Simplified Data Processing on Large Clusters" (OSDI 2004).
 //
-// A job is cut into map tasks, whose counts are divided among partitions by a hash of the word, and
-// each partition is added up by a reduce task. A worker that does not answer in time may be dead or
-// slow: its task goes to another one too, and whoever is done first counts. Jobs live in memory: a
-// coordinator that restarts has forgotten them, and their clients ask again.
+// A job is split into map tasks. Their counts are partitioned by the hash of the word, and a reduce
+// task sums each partition. A worker that does not reply in time may have failed or be a straggler,
+// so its task is also given to another, and the first result counts. Jobs are kept in memory only:
+// after a restart of the coordinator, clients must submit them again.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -28,8 +28,6 @@
 #include "targets/mapreduce/options.hpp"
 
 namespace faultrig::mapreduce {
-
-// What a coordinator and its workers say to each other.
 
 using Counts = std::map<std::string, std::int64_t>;
 
@@ -148,8 +146,7 @@ namespace {
 
 constexpr std::size_t max_jobs = 200;  // the oldest are given up: their clients have gone
 
-// mapreduce for a simulation (harness/node/simulated_target.hpp), and what it promises inside: the
-// result of a task counts once.
+// --- simulation, with the invariant that each task's result counts once ---
 
 class TaskWatch final : public ClusterObserver {
  public:
@@ -184,7 +181,7 @@ TaskId id_of(const PeerMessage& work) {
 
 }  // namespace
 
-// The coordinator: cuts jobs into tasks, hands them out, and counts the result of each once.
+// --- the coordinator ---
 
 void MapReduceNode::handle(Place from, const Submit& message) {
   Job& job = jobs_[++last_job_];

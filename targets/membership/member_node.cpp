@@ -1,13 +1,13 @@
-// Nodes that know who is there, by SWIM. Each period a node pings one other; if no answer comes, it
-// asks two more to try; and only if they fail as well, it suspects it. A suspect that is alive
-// hears of it and objects, with a higher incarnation; one that does not is dead after `suspect_ms`.
-// What nodes know of each other travels with these messages.
+// The SWIM membership protocol. In each protocol period a node pings one peer. Without an ack it
+// asks two others to probe indirectly, and if they fail too, it suspects the peer. A live suspect
+// refutes the suspicion with a higher incarnation number; otherwise it is declared dead after
+// `suspect_ms`. Membership updates are piggybacked on these messages.
 //
-// Dead nodes are pinged, too: so they learn what is said of them when they are back. NoRecord is
-// written down; a node that has started again objects to its own death.
+// Dead nodes are pinged too, so that they learn their status when they return. Nothing is
+// persisted; a restarted node refutes its own death.
 //
-// SWIM sends each piece of news some times only. Here every message has the whole table, which is
-// as good for tens of nodes.
+// SWIM piggybacks each update a limited number of times. Here every message carries the whole
+// table, which works as well for tens of nodes.
 //
 // Source: Das, Gupta, Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group
 // Membership Protocol" (2002).
@@ -109,8 +109,7 @@ class MemberNode final : public ClusterNode<MemberNode, PeerMessage, NoRecord, b
 
 namespace {
 
-// membership for a simulation (harness/node/simulated_target.hpp), and what it promises inside:
-// nobody is suspected before others have tried to reach it.
+// --- simulation, with the invariant that indirect probes precede every suspicion ---
 
 class ProbeWatch final : public StepWatch {
  public:

@@ -1,5 +1,5 @@
-// The machine of message_queue: logs that producers append to and consumers read by offset, and a
-// queue whose messages are shared out among its consumers.
+// The replicated state machine of message_queue: logs that producers append to and consumers read
+// by offset, and a queue with competing consumers.
 #include <algorithm>
 #include <map>
 #include <string>
@@ -59,7 +59,7 @@ bool are_offsets(const Value* value) {
 
 }  // namespace
 
-// message_queue for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<paxos::PaxosNode<Queues>, paxos::PaxosObserver<Queues>>(

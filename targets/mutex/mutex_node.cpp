@@ -1,12 +1,26 @@
-// Locks without a server: a node that wants one asks all others, and has it when all have agreed.
-// A node that wants it as well agrees at once if its own request is later, by the stamps of
-// Lamport's clock, and else when it has had the lock. So a holder is alone, and locks are had in
-// the order of the stamps, which are the tokens that clients get.
+// Distributed mutual exclusion without a lock server. An option selects one of three algorithms.
 //
-// Options choose two other ways to the same end: Lamport's queue and a token.
+// Ricart-Agrawala: a node asks all others, and holds the lock once all have replied. A node with an
+// earlier request, by Lamport timestamp, defers its reply until it has released the lock. So locks
+// are granted in timestamp order, and the timestamps are the clients' fencing tokens.
 //
-// Nothing works while a node is away; that is the price. What a node has agreed to, holds, and how
-// far its clock has come is on its disk, so it may crash at any time. Lost messages are sent again.
+// Lamport: every node acknowledges a request at once and queues it. A node holds the lock when its
+// request is the earliest and it has since heard from every node. The paper needs FIFO channels.
+// Here each message carries its sender's whole request state, and the highest timestamp wins.
+//
+// Token: a node broadcasts its request, and an idle holder passes the token to the next requester
+// in ring order, so none starves. The token counts its hops, so it can be resent and old copies are
+// ignored. This is Suzuki and Kasami, "A Distributed Mutual Exclusion Algorithm" (1985), with a
+// ring instead of the token's queue.
+//
+// The price is that a failed node blocks the others. Grants, held locks and the clock are durable,
+// so a node may crash at any time. Lost messages are resent.
+//
+// Messages:
+// - want -> grant: a timestamped request to all other nodes
+// - free -> freed: a client releases a lock; the reply says whether that node held it
+// - standing: the acknowledgement and the release of Lamport's algorithm
+// - token: passes a lock's token
 //
 // Source: Ricart and Agrawala, "An Optimal Algorithm for Mutual Exclusion in Computer Networks"
 // (1981); Lamport, "Time, Clocks, and the Ordering of Events" (1978).
@@ -28,13 +42,6 @@
 #include "targets/mutex/options.hpp"
 
 namespace faultrig::mutex {
-
-// What mutex nodes say to each other and write to their disks.
-//
-//   want -> grant     a node asks all others for a lock, by the stamp of its request
-//   free -> freed     a client gives a lock back; whether it was held there
-//   standing          Lamport's algorithm: the answer to a want, and the release
-//   token             the token of a lock goes to another node
 
 struct Want {
   static constexpr std::string_view type = "want";
@@ -178,13 +185,7 @@ constexpr std::int64_t max_nodes = 128;  // stamps of two nodes may be equal, to
 
 }  // namespace
 
-// Lamport's algorithm. Every node answers a request at once and keeps all requests in a queue. It
-// has the lock when its own request is the earliest, and it has heard from everybody since.
-//
-// The paper needs links that keep the order. Here each message says all that its sender wants, so
-// the one with the highest clock counts.
-//
-// Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978).
+// --- Lamport's algorithm ---
 
 void MutexNode::tell_standing(const Value& key, std::optional<Place> to) {
   const auto lock = locks_.find(key);
@@ -215,12 +216,7 @@ void MutexNode::look_at_queue(const Value& key, Lock& lock) {
   }
 }
 
-// A lock by a token. A node that wants it tells all; a holder that does not need the token gives it
-// to the next such node in a circle, so that nobody is passed over for long. The token counts its
-// hops: it may be sent again, and an old copy is worth nothing.
-//
-// Source: Suzuki and Kasami, "A Distributed Mutual Exclusion Algorithm" (1985), with a circle in
-// place of the queue in the token.
+// --- the token algorithm ---
 
 // Somebody has asked for it.
 void MutexNode::serve_with_token(const Value& key, Lock& lock) {
@@ -258,7 +254,7 @@ void MutexNode::miss_token(const Value& key) {
   if (bugs_.has(Bug::token_duplicated)) tokens_[key].at = place();
 }
 
-// mutex for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<MutexNode>("mutex", config_options(), bugs_named);

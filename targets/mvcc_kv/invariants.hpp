@@ -1,15 +1,15 @@
-// What must hold of a store of snapshots, each property named after the anomaly of its absence.
-// Known are the log of the first node, what clients ask and what they are told, never the switches.
+// The invariants of mvcc_kv, each named after the anomaly that it rules out. They look at the first
+// node's log and at client traffic, never at which bugs are switched on.
 //
-//   read-skew       a read shows what the key held at the snapshot that the answer names
-//   stale-snapshot  that is no older than what anybody was told before the question
-//   lost-update     nobody else wrote the written keys between snapshot and commit
-//   write-skew      nor, to be serializable, those that were read
-//   aborted-read    what was refused is not in the log and was seen by nobody
-//   G1c             no two transactions read from each other
-//   durable-promise, half-commit    a restart finds what was acknowledged, and whole commits
+// - read-skew: a read returns the key's value at the snapshot that the reply names.
+// - stale-snapshot: the snapshot includes every commit acknowledged before the request.
+// - lost-update: no other transaction wrote to the write set between snapshot and commit.
+// - write-skew: under serializability, the same holds for the read set.
+// - aborted-read: an aborted write is not in the log and was never read.
+// - G1c: no two transactions read from each other.
+// - durable-promise, half-commit: a restart recovers all acknowledged commits, and no partial one.
 //
-// Cost: an answer takes the writes of its keys, a restart all of them.
+// Cost: a reply scans the writes to its keys, and a restart scans all writes.
 #pragma once
 
 #include <fmt/format.h>
@@ -74,13 +74,13 @@ class Invariants final : public ClusterObserver {
   using Items = std::set<std::pair<Value, Value>>;  // keys, each with a value written to it
   struct Transaction {
     std::vector<Access> accesses;
-    Timestamp acknowledged;  // before it was asked for
+    Timestamp acknowledged;  // the last commit acknowledged before the request
     std::string words = {};
     Timestamp snapshot = 0;
-    std::set<Value> reads = {};    // keys, before anything was written to them
+    std::set<Value> reads = {};    // keys that it read before writing them
     std::set<Value> written = {};  // keys
     Items writes = {};
-    Items early = {};  // read, and not committed at the snapshot
+    Items early = {};  // values read that were not committed at the snapshot
   };
 
   void check_restart(const CommitLog& found) {
@@ -173,7 +173,7 @@ class Invariants final : public ClusterObserver {
 
   bool is_serializable_ = true;  // else snapshot isolation
   Findings findings_;
-  CommitLog log_;  // of the first node, as it was last seen
+  CommitLog log_;  // a copy of the first node's log
   Timestamp acknowledged_ = 0;
   std::map<std::pair<std::string, std::int64_t>, Transaction> asked_;  // by client and msg_id
   std::vector<Transaction> early_readers_;

@@ -1,7 +1,9 @@
-// What every node does: it keeps a copy of the log and takes transactions from clients.
+// Every node keeps a replica of the log and runs its clients' transactions. An error is definite
+// (11, 30) until the writes are sent. After that only the primary's reply decides, and without one
+// the outcome is unknown (0).
 //
-// Errors tell the truth about effects: before the writes were sent nothing can have happened (11,
-// 30); after that only an answer of the first node decides, and without one nobody knows (0).
+// The primary begins and decides each transaction once, even if messages are duplicated. It ignores
+// a commit request from before its last restart, since that transaction may have committed.
 #include "targets/mvcc_kv/mvcc_node.hpp"
 
 #include <fmt/format.h>
@@ -155,10 +157,7 @@ void MvccNode::give_up_late_ones() {
   });
 }
 
-// The first node: locks, snapshots, commits, the disk, and what the copies are fed with.
-//
-// Each transaction is begun once and decided once in a life of this node, whatever the network
-// repeats. Nothing is said about one of an earlier life: it may have been committed then.
+// --- the primary: locks, snapshots, commits and log shipping ---
 
 void MvccNode::recover_log(const DiskImage& disk) {
   const auto file = disk.find(log_file);

@@ -1,11 +1,11 @@
-// One member of a store whose transactions read snapshots. The first node has the data: it gives
-// out snapshots and locks, decides who may commit, and writes the log. Every node takes
-// transactions from clients and reads from its own copy of the log.
+// One node of a multi-version transactional store. The first node is the primary: it hands out
+// snapshots and locks, certifies commits and writes the log. Every node accepts transactions from
+// clients and reads from its own replica of the log.
 //
-// A transaction's way: its node asks the first one to begin it, which locks the keys to be written,
-// or refuses, and names the last commit that is safe: the snapshot. The node waits until its copy
-// has got there, reads, and sends the writes. The first node checks the locks and, to be
-// serializable, that what was read has not changed; it answers when the disk has the commit.
+// To begin a transaction, a node asks the primary to lock the write set. The primary refuses, or
+// returns its last durable commit as the snapshot. The node waits for its replica to reach the
+// snapshot, reads, and sends the writes. The primary checks the locks and, for serializability,
+// that the read set has not changed. It replies once the commit is durable.
 //
 // Sources: snapshot isolation with locks instead of first committer wins, Berenson et al. (1995);
 // snapshots at copies, Elnikety, Pedone, Zwaenepoel, "Database Replication Using Generalized
@@ -30,28 +30,27 @@
 
 namespace faultrig::mvcc_kv {
 
-// The options of an mvcc_kv node: the numbers from its manifest, and those that are words.
-
+// The manifest's numeric options, plus the isolation level.
 struct MvccConfig : Config {
-  bool is_serializable = true;  // else snapshot isolation: the option `isolation`
+  bool is_serializable = true;  // the option `isolation`; false means snapshot isolation
 };
 
 }  // namespace faultrig::mvcc_kv
 
-// What mvcc_kv nodes say to each other and write to their disks, and what clients ask them for.
+// The messages, log records and client requests of mvcc_kv.
 //
-//   begin -> begun | refused        locks the keys to be written, gives a snapshot
-//   commit -> committed | refused   executes the writes, if what was read still holds
-//   ask -> feed                     the commits behind a place of the log; feeds also come unasked
+// - begin -> begun | refused: locks the write set and returns a snapshot
+// - commit -> committed | refused: validates the read set and applies the writes
+// - ask -> feed: fetches the log from an index on; the primary also pushes feeds
 
 namespace faultrig::mvcc_kv {
 
-using Timestamp = std::int64_t;  // of a commit: 1, 2, 3 ...; 0 is before the first
+using Timestamp = std::int64_t;  // numbers commits from 1; 0 is before the first
 
 struct Write {
-  Timestamp at = 0;  // of its commit
+  Timestamp at = 0;  // the commit timestamp
   bool is_append = false;
-  bool is_last = false;  // of its commit
+  bool is_last = false;  // whether it is the last write of its commit
   Value key = {};
   Value value = {};
 };
@@ -60,15 +59,15 @@ enum class Kind { begin, begun, refused, commit, committed, ask, feed };
 inline constexpr std::array<std::string_view, 7> kind_names = {
     "begin", "begun", "refused", "commit", "committed", "ask", "feed"};
 
-// One form for all: what a message does not need stays empty.
+// The layout that all messages share. Fields that a message does not need stay empty.
 template <Kind kind>
 struct MessageOf {
   static constexpr std::string_view type = kind_names[static_cast<std::size_t>(kind)];
-  std::string tx = {};             // of all but ask and feed: one name for each transaction
-  std::int64_t life = 0;           // of the first node, which knows nothing of its earlier ones
-  Timestamp at = 0;                // begun: the snapshot; feed: the last commit that is safe
-  std::size_t place = 0;           // ask, feed: in the log
-  std::vector<Value> keys = {};    // begin: to be written; commit: read and not written
+  std::string tx = {};             // the transaction's id; not in ask and feed
+  std::int64_t life = 0;           // the primary's incarnation; a restart forgets open transactions
+  Timestamp at = 0;                // begun: the snapshot; feed: the last durable commit
+  std::size_t place = 0;           // ask, feed: an index into the log
+  std::vector<Value> keys = {};    // begin: the write set; commit: keys that were only read
   std::vector<Write> writes = {};  // commit, feed
   static constexpr auto fields =
       std::tuple(field("at", &MessageOf::at), field("keys", &MessageOf::keys),
@@ -94,7 +93,7 @@ struct Access {
   Write write() const { return {.is_append = word == "append", .key = key, .value = value}; }
 };
 
-struct TransactionBody {  // of a request, and of its answer with what was read
+struct TransactionBody {  // the body of a request, or of its reply with the reads filled in
   std::vector<Access> txn;
   static constexpr auto fields = std::tuple(field("txn", &TransactionBody::txn));
 };
@@ -138,13 +137,14 @@ struct FieldForm<mvcc_kv::Access> {
 
 namespace faultrig::mvcc_kv {
 
-// All that was committed, in one order for all keys. What a key held at any moment follows from its
-// writes up to then, so an old version stays readable for whoever reads a snapshot. The same writes
-// are the file on the disk (a record each) and what the copies are fed with.
+// The log of all committed writes, in one order for all keys. A key's value at any timestamp
+// follows from its writes up to then, so old snapshots stay readable. The same writes are stored on
+// disk, one per record, and shipped to the replicas.
 //
-// Cost: a read takes the writes of that key; memory and disk grow with all writes ever made.
+// Cost: a read scans the writes to its key. Memory and disk grow with all writes ever made.
 
-// What the key holds after more was appended. What is no list becomes the first element.
+// Returns `held` with `elements` appended. A value that is neither a list nor nil becomes the first
+// element.
 inline Value with_appended(const Value& held, const Value::List& elements) {
   Value::List list;
   if (held.is_list()) list = held.as_list();
@@ -152,6 +152,7 @@ inline Value with_appended(const Value& held, const Value::List& elements) {
   list.insert(list.end(), elements.begin(), elements.end());
   return Value(std::move(list));
 }
+// Returns the value of a key that held `held` before the write.
 inline Value after(const Value& held, const Write& write) {
   return write.is_append ? with_appended(held, {write.value}) : write.value;
 }
@@ -165,11 +166,12 @@ class CommitLog {
   }
   const std::vector<Write>& writes() const { return writes_; }
   std::size_t size() const { return writes_.size(); }
-  // The last commit of which something is here, and the last of which all is.
+  // Returns the last commit with at least one write in the log.
   Timestamp last() const { return writes_.empty() ? 0 : writes_.back().at; }
+  // Returns the last commit with all its writes in the log.
   Timestamp whole() const { return whole_; }
 
-  // What the key held after that commit; nil for one that nobody had written.
+  // Returns the key's value as of commit `at`, or nil if it had not been written.
   Value read(const Value& key, Timestamp at) const {
     const auto places = places_.find(key);
     if (places == places_.end()) return {};
@@ -187,11 +189,11 @@ class CommitLog {
     }
     return appended.empty() ? held : with_appended(held, appended);
   }
-  // The last commit before `end` that wrote the key; 0 for none.
+  // Returns the last commit before `end` that wrote the key, or 0.
   Timestamp changed(const Value& key, Timestamp end) const {
     return last_that(key, [&](const Write& write) { return write.at < end; });
   }
-  // The last commit that wrote this value to the key; 0 for none.
+  // Returns the last commit that wrote this value to the key, or 0.
   Timestamp writer_of(const Value& key, const Value& value) const {
     return last_that(key, [&](const Write& write) { return write.value == value; });
   }
@@ -208,7 +210,7 @@ class CommitLog {
   }
 
   std::vector<Write> writes_;
-  std::map<Value, std::vector<std::size_t>> places_;  // in `writes_`, by key
+  std::map<Value, std::vector<std::size_t>> places_;  // indexes into `writes_`, by key
   Timestamp whole_ = 0;
 };
 
@@ -220,9 +222,9 @@ inline void append_record_of(std::string& out, const Write& write) {
 struct Recovered {
   CommitLog log;
   std::optional<TornTail> torn;
-  std::vector<Write> half;  // the beginning of a commit whose end the disk does not have
+  std::vector<Write> half;  // the writes of a final commit that is only partly on disk
 };
-// Total: any bytes give the longest good beginning.
+// Rebuilds the log from the longest valid prefix of any bytes.
 inline Recovered recover(std::string_view bytes) {
   Recovered result;
   result.torn = read_records(bytes, [&](std::string_view payload) -> std::string {
@@ -240,12 +242,12 @@ inline Recovered recover(std::string_view bytes) {
 
 inline constexpr TimerId tick_timer = 1;
 
-struct Waiter {  // for the disk to have its commit
+struct Waiter {  // a transaction that waits for its commit to be durable
   std::string tx;
   Place node = 0;
 };
 
-// Writes go to the disk together, and with the last one those who wait for them.
+// Writes are logged in batches. The last write's context lists the batch's waiting transactions.
 class MvccNode final
     : public ClusterNode<MvccNode, PeerMessage, Write, std::optional<std::vector<Waiter>>> {
  public:
@@ -260,16 +262,16 @@ class MvccNode final
  private:
   friend ClusterNode;
   static constexpr Place first = 0;
-  struct Transaction {  // of a client of this node
+  struct Transaction {  // a transaction from one of this node's clients
     Message request = {};
-    std::vector<Access> accesses = {};  // with what they have read
+    std::vector<Access> accesses = {};  // reads are filled in as they execute
     NodeTime since{};
-    std::optional<Begun> begun = {};  // with its snapshot
-    bool is_sent = false;             // to be committed
+    std::optional<Begun> begun = {};  // the primary's reply, with the snapshot
+    bool is_sent = false;             // whether Commit has been sent
   };
   using Transactions = std::map<std::string, Transaction>;
-  // At the first node: one that was begun with locks. It stays, so that a message that comes again
-  // decides nothing a second time.
+  // The primary's record of a transaction that asked for locks. It is never erased, so a duplicate
+  // message cannot decide it twice.
   struct Holder {
     NodeTime since{};
     Timestamp snapshot = 0;
@@ -277,7 +279,7 @@ class MvccNode final
     bool is_decided = false;
   };
 
-  // The last commit that transactions here may see.
+  // Returns the last commit that transactions on this node may see.
   Timestamp shown() const;
   void on_start(const Start& start);
   void on_timer(TimerId timer);
@@ -293,7 +295,7 @@ class MvccNode final
   Value read(const Value& key, const Transactions::value_type& reader) const;
   void give_up_late_ones();
 
-  // Store
+  // The primary's side.
   void recover_log(const DiskImage& disk);
   void handle(Place from, const Begin& message);
   void handle(Place from, const Commit& message);
@@ -303,20 +305,21 @@ class MvccNode final
   void expire_locks();
   void write_out();
   void on_safe(const Write& write, const std::optional<std::vector<Waiter>>& waiters);
+  // Sends `node` a batch of durable writes, starting at log index `from`.
   void feed(Place node, std::size_t from);
 
   MvccConfig config_;
   BugSet bugs_;
   std::int64_t life_ = 0;
-  CommitLog log_;  // ClusterNode::log_ takes it to the disk
+  CommitLog log_;  // in memory; ClusterNode::log_ persists it
 
   Transactions transactions_;
   std::uint64_t transactions_taken_ = 0;
 
   std::map<std::string, Holder> begun_;
-  std::map<Value, std::string> locks_;  // by key: the transaction
-  std::vector<Waiter> waiters_;         // of commits that are not on their way to the disk
-  std::size_t written_ = 0, safe_ = 0;  // so many writes of the log went to the disk, and are there
+  std::map<Value, std::string> locks_;  // each locked key's holder
+  std::vector<Waiter> waiters_;         // commits not yet submitted to the disk
+  std::size_t written_ = 0, safe_ = 0;  // how many writes were submitted, and are durable
 };
 
 }  // namespace faultrig::mvcc_kv

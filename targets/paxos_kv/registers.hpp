@@ -1,4 +1,5 @@
-// The machine of paxos_kv: registers that are read, written, and compared and set.
+// The state machine of paxos_kv: registers with read, write and compare-and-set.
+// targets/kit/paxos/node.hpp describes the interface.
 #pragma once
 
 #include <map>

@@ -1,12 +1,12 @@
-// What must hold of a primary with its backup. Known are the servers' operations, what clients ask
-// and what they are told; every answer carries the place that its operation got.
+// The invariants of primary-backup replication. They look at the servers' logs and at client
+// traffic. Every reply carries its operation's log position.
 //
-//   acknowledged-write  a new primary has every change that a client was told of
-//   one-order, stale-read   what is asked after an answer gets a later place: changes and reads
-//   same-order          the backup has each operation at the place that the primary gave it
-//   exactly-once        no request gets two places
+// - acknowledged-write: a new primary has every acknowledged write.
+// - one-order, stale-read: a write or read that starts after a reply gets a later position.
+// - same-order: the backup has each operation at the same position as the primary.
+// - exactly-once: no request gets two positions.
 //
-// Cost: O(log) a step; a new primary takes all its operations.
+// Cost: O(log n) per step, plus a scan of each new primary's log.
 #pragma once
 
 #include <map>
@@ -33,12 +33,13 @@ class Invariants final : public ClusterObserver {
   void follow_primary(const PbNode& primary);
 
   Findings findings_;
-  std::int64_t answered_ = 0;  // the highest place that a client was told
-  std::int64_t changed_ = 0;   // ... of a change
-  std::map<std::pair<std::string, std::int64_t>, std::int64_t> asked_;  // ... before this request
-  // The newest view that has a primary who knows of it.
+  std::int64_t answered_ = 0;  // the highest position in any reply
+  std::int64_t changed_ = 0;   // the highest position in a reply to a write
+  // For each request, by client and msg_id: the highest position replied before it was sent.
+  std::map<std::pair<std::string, std::int64_t>, std::int64_t> asked_;
+  // The newest view whose primary has learned of it.
   std::int64_t view_ = 0;
-  std::vector<std::string> order_;  // requests
+  std::vector<std::string> order_;  // request ids, in log order
   std::set<std::string> placed_;
 };
 

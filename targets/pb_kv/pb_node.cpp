@@ -189,10 +189,8 @@ void ViewService::begin_view(Place primary, Place backup) {
   state_.is_complete = false;
 }
 
-// Clients' requests, at the node that was asked. It names each, hands it on to the primary and asks
-// again while there is no answer. An error of its own tells the truth about effects: 11 when nobody
-// was ever asked, 0 when the primary may have carried it out.
-
+// Gives a client's request an id and forwards it to the primary, retrying until there is a reply.
+// On a timeout, the error is definite (11) if it was never forwarded, and indefinite (0) otherwise.
 void PbNode::on_request(const Message& message) {
   const RegisterProblem problem = problem_of_register_request(message.body);
   if (!problem.text.empty()) return refuse(message, problem.code, problem.text);
@@ -239,7 +237,7 @@ void PbNode::ask_again(NodeTime asked_before) {
   }
 }
 
-// Primary and backup.
+// --- primary and backup ---
 
 Value PbNode::take(const Operation& operation, bool is_last) {
   add(operation, {fed_in_, store_.size() + 1, is_last});

@@ -1,11 +1,11 @@
-// One node of a key-value store with a primary and a backup. The first node is the view service,
-// the others are servers: one primary, one backup, the rest in reserve. Every node takes requests
-// from clients and hands them on to the primary, again and again until there is an answer; a
-// request has one name, so it takes effect once.
+// One node of a primary-backup key-value store, with its store, view service and messages. The
+// first node is the view service. The others are servers: one primary, one backup, and the rest
+// idle. Every node forwards client requests to the primary and retries until it gets a reply. Each
+// request has a unique id, so it takes effect once.
 //
-// The primary gives each operation its place, reads included, and answers when its disk has it and
-// the backup has it as well. While a new backup is being fed it answers alone: until it says that
-// the backup has everything, nobody else can become primary.
+// The primary orders all operations, including reads, and replies once an operation is durable on
+// itself and on the backup. During the state transfer to a new backup it replies alone. That is
+// safe because no other server can become primary until it reports that the transfer is complete.
 //
 // Sources: MIT 6.824 (2015), lab 2; Alsberg and Day (1976).
 #pragma once
@@ -32,24 +32,22 @@
 
 namespace faultrig::pb_kv {
 
-// The operations that a server has, in the order of the primary, and what follows from them: the
-// registers, and the answer to each operation, for one that is asked for again.
-//
-// Cost: O(log) an operation; memory and disk grow with all operations ever made.
-
+// An entry of a server's log.
 struct Operation {
   static constexpr std::string_view type = "operation";
-  std::int64_t view = 0;  // in which it got its place
-  std::string id;         // one name for a request, however often it is sent
+  std::int64_t view = 0;  // the view in which the primary ordered it
+  std::string id;         // the request's id, which retries share
   Value body;             // read, write or cas
   static constexpr auto fields =
       std::tuple(field("body", &Operation::body), field("id", &Operation::id),
                  field("view", &Operation::view));
 };
 
+// A server's log, the registers that result from it, and the cached replies for duplicate requests.
+// Cost: O(log n) per operation. Memory and disk grow with all operations ever made.
 class Store {
  public:
-  // Gives the answer.
+  // Appends and executes the operation, and returns its reply.
   Value apply(Operation operation) {
     Value::Map answer = carry_out(registers_, operation.body);
     answer.emplace_back("place", size() + 1);
@@ -59,7 +57,7 @@ class Store {
   }
   const std::vector<Operation>& operations() const { return operations_; }
   std::int64_t size() const { return std::ssize(operations_); }
-  // nullptr for a request that was never executed.
+  // Returns the cached reply, or null if the request was never executed.
   const Value* answer_to(const std::string& id) const {
     const auto answer = answers_.find(id);
     return answer == answers_.end() ? nullptr : &answer->second;
@@ -72,15 +70,9 @@ class Store {
   std::map<std::string, Value> answers_;
 };
 
-// Who is the primary and who the backup: the rules of the view service, without I/O.
-//
-// A view is one pair of servers, with a number. The primary stays until it is dead; then
-// its backup takes over, if the primary had said that the backup has everything. So at most one
-// server can answer clients at a time: an old primary needs its backup for each answer, and that
-// one has moved on. Source: MIT 6.824 (2015), lab 2, after Bressoud and Schneider (1996).
-
 inline constexpr Place nobody = -1;
 
+// A numbered choice of primary and backup.
 struct View {
   std::int64_t number = 0;  // 0: there is none yet
   Place primary = nobody;
@@ -91,32 +83,37 @@ struct View {
   friend bool operator==(const View&, const View&) = default;
 };
 
-// What must be remembered.
+// The durable state of the view service.
 struct ServiceState {
   static constexpr std::string_view type = "service_state";
   View view;
-  bool is_complete = false;             // the primary has said that the backup has everything
-  std::map<Place, std::int64_t> lives;  // of the servers
+  bool is_complete = false;             // the primary has reported that the backup is up to date
+  std::map<Place, std::int64_t> lives;  // each server's last known incarnation
   static constexpr auto fields =
       std::tuple(field("is_complete", &ServiceState::is_complete),
                  field("lives", &ServiceState::lives), field("view", &ServiceState::view));
   friend bool operator==(const ServiceState&, const ServiceState&) = default;
 };
 
+// Chooses the primary and the backup, without I/O. The primary stays until it is declared dead. Its
+// backup then takes over, provided that the primary had reported it up to date. So at most one
+// server can answer clients at a time: an old primary needs its backup for each reply, and the
+// backup has moved to the new view. Source: MIT 6.824 (2015), lab 2, after Bressoud and Schneider
+// (1996).
 class ViewService {
  public:
   struct Defects {
-    bool promotes_anybody = false;    // also a backup that does not have everything
-    bool overlooks_restarts = false;  // of servers
+    bool promotes_anybody = false;    // promotes a backup that is not up to date
+    bool overlooks_restarts = false;  // ignores that a server has restarted
   };
   ViewService() = default;
-  // `state` is that before a restart, from which on servers are given time to be heard.
+  // `state` is the recovered state. Its servers are treated as having pinged at `now`.
   ViewService(std::chrono::milliseconds dead_after, Defects defects, ServiceState state = {},
               NodeTime now = {});
 
-  // `complete`: the view of which the server says, as its primary, that the backup has everything.
+  // Records a server's ping. `life` and `complete` are as in Ping.
   void ping(Place server, std::int64_t life, std::int64_t complete, NodeTime now);
-  // Replaces whoever has been silent for too long.
+  // Starts a new view if a dead server can be replaced, or an idle one can become the backup.
   void look(NodeTime now);
   const View& view() const { return state_.view; }
   const ServiceState& state() const { return state_; }
@@ -124,7 +121,7 @@ class ViewService {
  private:
   bool is_alive(Place server, NodeTime now) const;
   void begin_view(Place primary, Place backup);
-  // Somebody who is alive and has no part in the view, or nobody.
+  // Returns a live server that is neither primary nor backup, or `nobody`.
   Place spare(NodeTime now) const;
 
   std::chrono::milliseconds dead_after_{100};
@@ -135,28 +132,24 @@ class ViewService {
 
 }  // namespace faultrig::pb_kv
 
-// What pb_kv nodes say to each other and write to their disks.
-//
-//   ping -> view     a server is alive; who is primary and who backup
-//   ask -> answer    a client's request, handed on to the primary
-//   append -> have   operations for the backup; how many it has on its disk
-
 namespace faultrig::pb_kv {
 
+// A server's heartbeat to the view service, which replies with the current view.
 struct Ping {
   static constexpr std::string_view type = "ping";
-  std::int64_t life = 0;      // of the server
-  std::int64_t complete = 0;  // the view whose backup has everything, as its primary knows; or 0
+  std::int64_t life = 0;      // the server's incarnation
+  std::int64_t complete = 0;  // the view in which it is primary and its backup is up to date, or 0
   static constexpr auto fields =
       std::tuple(field("complete", &Ping::complete), field("life", &Ping::life));
 };
 struct Viewed {
   static constexpr std::string_view type = "view";
   View view;
-  std::int64_t life = 0;  // of the server that has asked
+  std::int64_t life = 0;  // copied from the Ping
   static constexpr auto fields =
       std::tuple(field("life", &Viewed::life), field("view", &Viewed::view));
 };
+// A client's request, forwarded to the primary.
 struct Ask {
   static constexpr std::string_view type = "ask";
   std::string id;
@@ -169,15 +162,17 @@ struct Answer {
   Value body;
   static constexpr auto fields = std::tuple(field("body", &Answer::body), field("id", &Answer::id));
 };
+// Operations that the primary sends to the backup.
 struct Append {
   static constexpr std::string_view type = "append";
   std::int64_t view = 0;
-  std::int64_t place = 0;  // of the first operation, from 0
+  std::int64_t place = 0;  // the log index of the first operation, from 0
   std::vector<Operation> operations;
   static constexpr auto fields =
       std::tuple(field("operations", &Append::operations), field("place", &Append::place),
                  field("view", &Append::view));
 };
+// The backup's reply to Append: how many operations it has on disk.
 struct Have {
   static constexpr std::string_view type = "have";
   std::int64_t view = 0;
@@ -187,7 +182,7 @@ struct Have {
 };
 using PeerMessage = std::variant<Ping, Viewed, Ask, Answer, Append, Have>;
 
-// A server forgets what it had, to be fed as backup.
+// A log record: the server discarded its store to receive a state transfer as this view's backup.
 struct Emptied {
   static constexpr std::string_view type = "emptied";
   std::int64_t view = 0;
@@ -223,10 +218,10 @@ namespace faultrig::pb_kv {
 inline constexpr TimerId tick_timer = 1;
 inline constexpr const char* operations_file = "operations.log";
 
-struct Written {                // an operation on its way to the disk
-  std::int64_t fed_in = 0;      // as the node's own when it was written
-  std::int64_t operations = 0;  // so many there are with it
-  bool is_last = true;          // of those that came together
+struct Written {                // the context of an operation that is being logged
+  std::int64_t fed_in = 0;      // the node's `fed_in_` at that time
+  std::int64_t operations = 0;  // the log's length, including this operation
+  bool is_last = true;          // whether it ends its batch
 };
 
 class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
@@ -242,23 +237,24 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
   std::string describe() const override;
 
   // For invariants and tests.
-  const View& view() const { return view_; }  // the last one it has heard of; 0 after a start
+  const View& view() const { return view_; }  // the latest known; view 0 after a start
   const Store& store() const { return store_; }
   bool is_primary() const { return view_.primary == place(); }
   bool is_backup() const { return view_.backup == place(); }
-  bool is_fed() const { return fed_in_ == view_.number; }  // as backup of this view
+  // Returns whether this node has begun to receive the state transfer for the current view.
+  bool is_fed() const { return fed_in_ == view_.number; }
 
  private:
   friend ClusterNode;
   static constexpr Place service = 0;
-  struct Request {  // of a client of this node
+  struct Request {  // a pending request from one of this node's clients
     Message message;
     NodeTime since{};
-    NodeTime asked{};  // the primary, for the last time
+    NodeTime asked{};  // when it was last forwarded to the primary
     bool was_asked = false;
   };
-  struct Waiter {            // for an operation to be where it must be
-    std::int64_t place = 0;  // so many operations
+  struct Waiter {            // a reply that waits for its operation to be durable and replicated
+    std::int64_t place = 0;  // the log length that it waits for
     Place node = 0;
     std::string id;
     Value answer;
@@ -281,6 +277,7 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
   Value take(const Operation& operation, bool is_last);
   void answer_waiters();
   bool is_safe(const Waiter& waiter) const;
+  // Sends the backup a batch of operations, starting at log index `place`.
   void feed_backup(std::int64_t place);
   void handle(Place from, const Ask& message);
   void handle(Place from, const Append& message);
@@ -295,16 +292,16 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
   std::uint64_t requests_taken_ = 0;
 
   Store store_;
-  std::int64_t safe_ = 0;        // so many of its operations are on the disk
-  std::int64_t fed_in_ = 0;      // as backup: the view in which it began to get all operations
-  std::int64_t at_backup_ = 0;   // as primary: so many are on the disk of the backup
-  std::int64_t when_begun_ = 0;  // ... and so many there were when the view began
+  std::int64_t safe_ = 0;        // how many operations are durable
+  std::int64_t fed_in_ = 0;      // as backup: the view of the latest state transfer
+  std::int64_t at_backup_ = 0;   // as primary: how many operations are durable on the backup
+  std::int64_t when_begun_ = 0;  // as primary: the log's length when the view began
   bool has_complete_backup_ = false;
   std::deque<Waiter> waiters_;
 
   ViewService service_;
-  ServiceState written_;        // the last that went to the disk ...
-  std::int64_t unwritten_ = 0;  // ... and so many are on their way
+  ServiceState written_;        // the last state submitted to the disk
+  std::int64_t unwritten_ = 0;  // how many submitted states are not yet durable
 };
 
 }  // namespace faultrig::pb_kv

@@ -1,13 +1,12 @@
-// One node of a key-value store that tolerates Byzantine faults: f of 3f + 1 nodes may say
-// anything, to everyone something else, or nothing.
+// A key-value store on PBFT, which tolerates f Byzantine replicas out of 3f + 1.
 //
-// The primary of a view gives each request a slot of the log. A node that has heard of it votes to
-// prepare it; one that has seen the votes of a quorum votes to commit it; and what a quorum wants
-// to commit is executed. Any two quorums share an honest node, so no slot gets two requests. If a
-// request is not executed in time, the nodes change to the next view, whose primary takes over what
-// was prepared. The node that speaks for a client believes what f + 1 replicas answer.
+// The primary of a view assigns each request a sequence number (pre-prepare). A replica that
+// receives it sends a prepare, sends a commit after a quorum of prepares, and executes after a
+// quorum of commits. Any two quorums share a correct replica, so no sequence number gets two
+// requests. If a request is not executed in time, a view change passes the prepared requests to the
+// next primary. The node that acts for a client accepts f + 1 matching replies.
 //
-// A node that was away asks for the next view, since it has forgotten its votes in the old one.
+// A restarted replica asks for the next view, since it has forgotten its votes in the old one.
 //
 // Source: Castro and Liskov, "Practical Byzantine Fault Tolerance" (1999).
 #include <fmt/format.h>
@@ -145,8 +144,7 @@ namespace {
 
 constexpr Slot max_entries = 200;  // in one message
 
-// pbft_kv for a simulation (harness/node/simulated_target.hpp), and what it promises inside: honest
-// nodes execute the same request in each slot.
+// --- simulation, with the invariant that correct replicas execute the same requests ---
 
 class HonestWatch final : public StepWatch {
  public:
@@ -175,8 +173,7 @@ constexpr NodeTime client_timeout = std::chrono::seconds(5);
 
 }  // namespace
 
-// The behavior of a Byzantine replica. The part of it that speaks for clients stays honest:
-// it stands for a library on the side of the client.
+// --- Byzantine behavior; the part that stands in for the client library stays correct ---
 
 void PbftNode::say(const PeerMessage& message) {
   if (is(config_.silent)) return;
@@ -218,7 +215,7 @@ void PbftNode::answer_falsely(const Request& request) {
   tell(request.origin, HandedBack{request.number, Value(std::move(answer))});
 }
 
-// Another primary when requests take too long, and what nodes learn late.
+// --- view changes and catching up ---
 
 void PbftNode::handle(Place from, const Status& status) {
   if (is(config_.equivocates)) return;  // it helps nobody

@@ -1,4 +1,7 @@
-// The messages of pbft_kv, and the rules by which their seals and certificates are verified.
+// The messages of PBFT, and the verification of their signatures and certificates. No I/O.
+//
+// A signature (`seal`) is only a hash that includes the signer's index, so any program could
+// compute it. The Byzantine nodes of this system misbehave in many ways, but never forge one.
 #pragma once
 
 #include <cstddef>
@@ -13,42 +16,37 @@
 
 namespace faultrig::pbft_kv {
 
-// What pbft_kv nodes say to each other and write to their disks.
-//
-//   request, handed_back a client's request, by the node that speaks for it; what a replica answers
-//   propose, vote        the primary gives a request its slot; all vote to prepare, then to commit
-//   change -> new_view   who wants another primary, and what it knows; why that one may begin
-//   status -> entries    how far a node is; what it misses, each with the votes that prove it
-
-using Slot = std::int64_t;    // of the log, from 1
-using Digest = std::int64_t;  // of a request
-// A node's mark under what it says, by which others believe it when it is handed on.
+using Slot = std::int64_t;    // a sequence number, from 1
+using Digest = std::int64_t;  // the hash of a request
+// A signature, which lets nodes verify a message that another node relays.
 using Seal = std::int64_t;
 using Seals = std::map<Place, Seal>;
 
 struct Request {
   static constexpr std::string_view type = "request";
-  std::int64_t number = 0;  // 0: nobody's, which fills a hole
-  Place origin = 0;         // the node that speaks for the client, and has sealed it
+  std::int64_t number = 0;  // 0 is the null request, which fills a gap
+  Place origin = 0;         // the node that acts for the client and has signed the request
   Value body;
   Seal seal = 0;
   static constexpr auto fields =
       std::tuple(field("body", &Request::body), field("number", &Request::number),
                  field("origin", &Request::origin), field("seal", &Request::seal));
 };
+// PRE-PREPARE: the primary assigns a sequence number to a request.
 struct Propose {
   static constexpr std::string_view type = "propose";
   std::int64_t view = 0;
   Slot slot = 0;
   Request request;
-  Seal seal = 0;  // of the primary's own vote to prepare it
+  Seal seal = 0;  // the signature of the primary's own PREPARE
   static constexpr auto fields =
       std::tuple(field("request", &Propose::request), field("seal", &Propose::seal),
                  field("slot", &Propose::slot, 1), field("view", &Propose::view));
 };
+// A replica's PREPARE or COMMIT.
 struct Vote {
   static constexpr std::string_view type = "vote";
-  bool is_commit = false;  // else to prepare
+  bool is_commit = false;
   std::int64_t view = 0;
   Slot slot = 0;
   Digest digest = 0;
@@ -57,11 +55,11 @@ struct Vote {
       field("digest", &Vote::digest), field("is_commit", &Vote::is_commit),
       field("seal", &Vote::seal), field("slot", &Vote::slot, 1), field("view", &Vote::view));
 };
-// A request in its slot, with the votes of a quorum: prepared, or committed.
+// A prepared or committed certificate: a request and its sequence number, signed by a quorum.
 struct Certified {
   static constexpr std::string_view type = "certified";
   bool is_commit = false;
-  std::int64_t view = 0;  // in which they voted
+  std::int64_t view = 0;  // the view of the votes
   Slot slot = 0;
   Request request;
   Seals seals;
@@ -70,28 +68,31 @@ struct Certified {
                  field("seals", &Certified::seals), field("slot", &Certified::slot, 1),
                  field("view", &Certified::view));
 };
+// VIEW-CHANGE: a replica asks for a new primary.
 struct Change {
   static constexpr std::string_view type = "change";
-  std::int64_t view = 0;  // that is wanted
+  std::int64_t view = 0;  // the view to move to
   Place node = 0;
-  std::optional<Certified> last;    // that it has executed
-  std::vector<Certified> prepared;  // behind that
+  std::optional<Certified> last;    // the last request that it has executed
+  std::vector<Certified> prepared;  // its prepared certificates after that
   Seal seal = 0;
   static constexpr auto fields =
       std::tuple(field("last", &Change::last), field("node", &Change::node),
                  field("prepared", &Change::prepared), field("seal", &Change::seal),
                  field("view", &Change::view));
 };
+// NEW-VIEW: the new primary's proof that its view may start.
 struct NewView {
   static constexpr std::string_view type = "new_view";
   std::int64_t view = 0;
-  std::vector<Change> changes;  // of a quorum
+  std::vector<Change> changes;  // from a quorum
   static constexpr auto fields =
       std::tuple(field("changes", &NewView::changes), field("view", &NewView::view));
 };
+// A replica's progress. A peer that is ahead replies with the certificates that it lacks (Entries).
 struct Status {
   static constexpr std::string_view type = "status";
-  std::int64_t view = 0;  // the last that has begun for it
+  std::int64_t view = 0;  // the last view that the sender has started
   Slot executed = 0;
   static constexpr auto fields =
       std::tuple(field("executed", &Status::executed), field("view", &Status::view));
@@ -104,35 +105,30 @@ struct Entries {
 using PeerMessage =
     std::variant<Request, HandedBack, Propose, Vote, Change, NewView, Status, Entries>;
 
-struct Entered {  // no vote of an older view will follow
+struct Entered {  // a log record: the replica will not vote in an older view
   static constexpr std::string_view type = "entered";
   std::int64_t view = 0;
   static constexpr auto fields = std::tuple(field("view", &Entered::view));
 };
 using Record = std::variant<Entered, Certified>;
 
-// What nodes believe of each other, as rules without I/O: seals, certificates, and what a new view
-// has to take over from the old ones.
-//
-// A seal stands for a signature. It is a hash with the number of its node, so any program could
-// make it; the liars of this system lie in many ways, but none of them forges a seal.
-
 Digest digest_of(const Request& request);
 Request sealed_request(Place origin, std::int64_t number, Value body);
 Vote sealed_vote(Place voter, bool is_commit, std::int64_t view, Slot slot, Digest digest);
 Change sealed_change(Change change);
 
-// Whether it is what its nodes have said. `quorum`: so many must have voted.
+// These verify all signatures. A certificate or new view also needs `quorum` signers.
 bool is_sound(const Request& request);
 bool is_sound(const Certified& certified, std::size_t quorum);
 bool is_sound(const Change& change, std::size_t quorum);
 bool is_sound(const NewView& view, std::size_t quorum);
 
-// All up to `base` is committed, and somebody honest has it. What may be committed behind that has
-// to keep its slot: it was prepared at one of any quorum.
+// What a new view inherits. All requests up to `base` are committed, and a correct replica has
+// them. A later request that may have committed must keep its sequence number; every quorum
+// includes a replica that prepared it.
 struct Beginning {
   Slot base = 0;
-  std::map<Slot, Request> requests;  // one for each slot behind the base, up to the last
+  std::map<Slot, Request> requests;  // one for each slot after `base`, without gaps
 };
 Beginning beginning_of(const std::vector<Change>& changes);
 

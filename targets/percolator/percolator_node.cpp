@@ -1,9 +1,19 @@
-// A bank over many nodes with snapshot isolation and no coordinator that has to live. A transaction
-// locks the accounts that it changes, draws a later stamp, and commits one of them, its primary:
-// from then on it has happened. A node that finds a lock that was left behind asks the primary what
-// became of it.
+// A partitioned bank with Percolator's snapshot isolation, which survives the loss of a
+// coordinator. A transaction locks the accounts that it changes (prewrite), gets a commit
+// timestamp, and commits its primary lock, which is the commit point. A node that finds a stale
+// lock looks up the outcome at the primary.
 //
-// Any node executes transactions for clients; the first one gives out the stamps as well.
+// A lock holds the new balance. It blocks readers that started after its transaction, which may
+// still commit below their timestamp. Any node runs transactions, and the first is also the
+// timestamp oracle.
+//
+// Messages:
+// - draw -> drawn: a new timestamp from the oracle
+// - get -> value: a balance as of a timestamp
+// - lock -> locked: the prewrite of one account
+// - commit -> committed: the commit of one account
+// - undo: rolls a transaction back
+// - ask_fate -> fate: the outcome of a stale lock's transaction
 //
 // Source: Peng and Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
 // Notifications" (2010), section 2.2.
@@ -27,15 +37,6 @@
 #include "targets/percolator/options.hpp"
 
 namespace faultrig::percolator {
-
-// What percolator nodes say to each other and write to their disks.
-//
-//   draw -> drawn            a time stamp from the oracle, later than all before
-//   get -> value             a balance as it was at a stamp
-//   lock -> locked           the first phase, for one account
-//   commit -> committed      the second phase, for one account
-//   undo                     a transaction is given up
-//   ask_fate -> fate         what became of the transaction of a lock that was left behind
 
 using Account = std::int64_t;
 using Stamp = std::int64_t;
@@ -141,10 +142,7 @@ struct Reserved {  // stamps up to here may have been given out
 };
 using Record = std::variant<Lock, Commit, Undo, Reserved>;
 
-// The versions of some accounts, and the locks of transactions under way: rules without I/O.
-//
-// A lock has the new balance with it. It stands in the way of readers that are later than its
-// transaction has begun, for that one may get a stamp before theirs.
+// --- the store of versions and locks, without I/O ---
 
 struct Defects {
   bool reads_through_locks = false;
@@ -337,7 +335,7 @@ std::optional<Stamp> Store::fate(Account account, Stamp start) const {
   return 0;
 }
 
-// Transactions of clients, from their first stamp to their answer.
+// --- client transactions ---
 
 void PercolatorNode::on_request(const Message& request) {
   const std::string type = request.body.string_or("type", "");
@@ -472,7 +470,7 @@ void PercolatorNode::give_up_late_ones() {
   }
 }
 
-// percolator for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<PercolatorNode>("percolator", config_options(), bugs_named);

@@ -1,4 +1,4 @@
-// The options of a raft_kv node: the numbers from its manifest, and those that are words.
+// The options of a raft_kv node: the manifest's numeric options, plus those whose values are names.
 #pragma once
 
 #include <string>
@@ -20,7 +20,7 @@ inline const std::vector<std::string> read_modes = {"readindex", "lease"};
 
 struct RaftConfig : Config {
   ReadMode reads = ReadMode::readindex;
-  // What a read without a key and without `of` is about; `key`: it is refused.
+  // What a read without `key` or `of` refers to. With ReadSubject::key, such a read is rejected.
   ReadSubject keyless_reads = ReadSubject::key;
 
   SessionLimits session_limits(bool answers_repeats = true) const {
@@ -29,8 +29,8 @@ struct RaftConfig : Config {
   }
 };
 
-// Taken by simulated_target_of in place of the general one, which knows only numbers and their
-// ranges. Throws UsageError also for what contradicts each other.
+// Parses the settings. simulated_target_of uses this overload instead of the generic one, which
+// handles only numbers. Throws UsageError for invalid or contradictory options.
 RaftConfig config_from(const NodeSettings& settings, const std::vector<ConfigOption>& options,
                        std::string_view target);
 

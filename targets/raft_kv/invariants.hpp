@@ -1,16 +1,15 @@
-// What must hold in every moment of a raft_kv cluster, checked from outside on the states of its
-// nodes, after every step of every node.
+// The invariants of a raft_kv cluster, checked after every step of every node. They look at node
+// states, never at which bugs are switched on. The files in invariants/ explain each property:
 //
-// The properties are in invariants/, a file a group, which says what they promise and how that is
-// seen: elections (election-safety, one-vote, durable-promise), logs (log-matching,
-// leader-append-only, cut-on-conflict), members (one-change, members-of-log), commits
-// (leader-completeness, state-machine-safety, own-term-commit, commit-quorum, leader-commits-first,
-// monotone-commit, monotone-applied), states (state-digest, apply-after-commit) and clients
-// (acknowledged-write, stale-read). They see states, never bug switches.
+// - leadership.cpp: election-safety, one-vote, durable-promise, one-change, members-of-log
+// - log_safety.cpp: log-matching, leader-append-only, cut-on-conflict, leader-completeness,
+//   state-machine-safety, own-term-commit, commit-quorum, leader-commits-first, monotone-commit,
+//   monotone-applied, state-digest, apply-after-commit
+// - clients.cpp: acknowledged-write, stale-read
 //
-// A simulation calls this millions of times a second, so only the node that took the step is looked
-// at, and only where it has changed: a step that changed nothing costs a few comparisons and no
-// allocation, any other what is new. Memory is linear in the committed entries of the run.
+// A simulation calls this millions of times a second, so only the changes on the node that stepped
+// are examined. A step that changed nothing costs a few comparisons and no allocation. Memory is
+// linear in the run's committed entries.
 #pragma once
 
 #include <fmt/format.h>
@@ -39,18 +38,18 @@ class Invariants final : public ClusterObserver {
   void on_reply(const Message& reply) override;
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
 
-  // False once an entry was committed and put into a snapshot without ever being shown here; from
-  // then on neither states nor answers to clients are checked.
+  // Returns false once an entry was committed and compacted before this observer saw it. From then
+  // on, state machines and client replies are not checked.
   bool sees_all() const { return sees_all_; }
-  // Entries known to be committed.
+  // Returns the highest index known to be committed.
   Index committed() const { return std::ssize(committed_); }
 
  private:
-  using Facts = std::vector<std::string>;
-  // A node after its last step, life by life.
+  using Facts = std::vector<std::string>;  // the circumstances of a violation
+  // A node's state after its last step. It is kept across restarts.
   struct Seen {
-    int lives = 0;
-    int step_downs = 0;  // within a term
+    int lives = 0;       // how often the node has started
+    int step_downs = 0;  // how often it stepped down without a change of term
     Role role = Role::follower;
     Term term = 0;
     Index commit = 0;
@@ -59,16 +58,17 @@ class Invariants final : public ClusterObserver {
     Index snapshot = 0;
     HardState promised;
     std::uint64_t promises = 0;
-    std::uint64_t log_version = 0;  // of the node's log, of which this is a copy
+    std::uint64_t log_version = 0;  // the version of the node's log that `log` is a copy of
     Log log;
   };
-  // One step of one node: what it is and what it was.
+  // A node after a step, together with its state before it.
   struct Step {
     const RaftNode& node;
     std::size_t place = 0;
     Seen& before;
-    bool is_start = false;  // the first step of a life
+    bool is_start = false;  // whether the node has just started
 
+    // Returns whether the node was leader of the same term before and after the step.
     bool leads_on() const {
       return !is_start && node.role() == Role::leader && before.role == Role::leader &&
              before.term == node.term();
@@ -81,9 +81,9 @@ class Invariants final : public ClusterObserver {
     int step_downs = 0;
   };
   struct LogChange {
-    Index kept = 0;       // unchanged up to here; what is above it in the new log is new
-    Index cut = 0;        // entries that were there before above `kept`
-    bool is_new = false;  // another base, which was not a compaction of this log
+    Index kept = 0;       // the log is unchanged up to this index
+    Index cut = 0;        // how many old entries after `kept` were removed
+    bool is_new = false;  // an installed snapshot replaced the log
   };
   struct Row {  // an entry when it was first seen
     Term term = 0;
@@ -91,13 +91,14 @@ class Invariants final : public ClusterObserver {
     Term before = 0;  // the term of the entry before it
   };
   struct Committed {
-    Entry entry;           // term 0: nobody showed it, it is not compared
-    Term commit_term = 0;  // of the node that was first seen to have committed it
+    Entry entry;           // term 0 if the entry was never observed; it is then not compared
+    Term commit_term = 0;  // the term of the first node seen to commit it
   };
+  // The digests of the state machine after one entry.
   struct State {
     std::uint64_t data = 0;
     std::uint64_t sessions = 0;
-    bool was_repeat = false;  // the command had been done before
+    bool was_repeat = false;  // the command was a duplicate
     bool is_same(const State& other) const {
       return data == other.data && sessions == other.sessions;
     }
@@ -111,9 +112,10 @@ class Invariants final : public ClusterObserver {
   struct OpenRead {
     OperationKind kind{};
     Value operation;
-    Index asked_at = 0;
+    Index asked_at = 0;  // the highest committed index when the read was invoked
   };
 
+  // Runs the checks for one step.
   void look(const Step& step);
   template <typename... Parts>
   void report(const char* property, Facts facts, fmt::format_string<Parts...> what,
@@ -121,26 +123,29 @@ class Invariants final : public ClusterObserver {
     findings_.report(property, fmt::format(what, std::forward<Parts>(parts)...), std::move(facts));
   }
 
-  // invariants/leadership.cpp
+  // Elections (invariants/leadership.cpp).
   void check_elections(const Step& step);
   void check_one_leader(const RaftNode& node);
   void check_one_vote(const Step& step);
+  // Checks that a restart has kept the durable term, vote and entries.
   void check_promises(const Step& step);
 
-  // invariants/log_safety.cpp
+  // Logs (invariants/log_safety.cpp).
   static LogChange change_between(const Log& before, const Log& now);
+  // Updates the copy `before` to match `now`.
   static void follow(Log& before, const Log& now, const LogChange& change);
   void check_log(const Step& step, const LogChange& change);
   void check_appended(const RaftNode& node, Index index);
   void check_cut(const Step& step, const LogChange& change);
 
-  // invariants/leadership.cpp
-  void forget(std::size_t place);
+  // Membership changes (invariants/leadership.cpp).
+  void forget(std::size_t place);  // drops the history of a node that rejoins empty
   void check_members(const Step& step, const LogChange& change);
   void check_change(const Step& step, Index index);
+  // Returns the members that the node's log and snapshot prescribe.
   std::vector<NodeNumber> members_after(const RaftNode& node) const;
 
-  // invariants/log_safety.cpp
+  // Commitment (invariants/log_safety.cpp).
   void check_commits(const Step& step);
   const Committed& committed_at(Index index) const {
     return committed_[static_cast<std::size_t>(index - 1)];
@@ -149,54 +154,56 @@ class Invariants final : public ClusterObserver {
   void check_later_leaders(const RaftNode& node, Index index);
   Facts why_incomplete(const RaftNode& leader, Index index) const;
   void check_leaders_commit(const RaftNode& node);
+  // Checks that the commit index and the applied index never decrease.
   void check_direction(const Step& step);
   void check_committed(const Step& step, Index index);
   std::string who_committed(const RaftNode& node, const Entry* entry, Index index) const;
 
-  // invariants/log_safety.cpp
+  // State machines (invariants/log_safety.cpp).
   void replay_commits();
   void check_state(const Step& step);
   Facts how_it_differs(const Step& step, const State& found) const;
 
-  // invariants/clients.cpp
+  // Client replies (invariants/clients.cpp).
   template <typename Visit>
   static void for_each_place(OperationKind kind, const Value& operation, bool reads, Visit visit);
   Value content_of(const Place& place) const;
   const std::vector<Change>& changes_of(const Place& place) const;
   void learn_change(Index index, const LogCommand& command);
   void check_read(const OpenRead& read, const Message& reply);
+  // Returns whether the object had the value `answer` at index `asked_at` or later.
   bool is_possible(const Place& place, Index asked_at, const Value& answer) const;
   const RaftNode* answerer_of(const Message& reply) const;
   Facts why_unfounded(const Message& reply) const;
   Facts why_stale(const Place& place, const Value& answer, const Message& reply) const;
 
   Findings findings_;
-  std::vector<Seen> seen_;  // by place
+  std::vector<Seen> seen_;  // by node index
   std::vector<const RaftNode*> nodes_;
   std::size_t stepped_ = 0;
-  bool committed_something_ = false;  // the last step
+  bool committed_something_ = false;  // whether the last step committed an entry
 
   std::map<Term, NodeName> leaders_;
-  std::map<std::pair<std::size_t, Term>, Vote> votes_;  // by place of the voter
+  std::map<std::pair<std::size_t, Term>, Vote> votes_;  // by voter and term
   std::set<Term> voted_twice_;
-  bool lost_entries_ = false;  // in a restart
+  bool lost_entries_ = false;  // whether some restart has lost durable entries
 
   std::vector<Row> rows_;                            // by index; the first term seen there
-  std::map<std::pair<Index, Term>, Row> more_rows_;  // of other terms
+  std::map<std::pair<Index, Term>, Row> more_rows_;  // entries with other terms
 
-  bool has_seen_changes_ = false;                                 // of members, in some log
-  std::map<Index, std::vector<std::string>> changes_of_members_;  // that are committed
+  bool has_seen_changes_ = false;  // whether any log has had a membership change
+  std::map<Index, std::vector<std::string>> changes_of_members_;  // committed ones only
 
   std::vector<Committed> committed_;  // index 1 first
   Index counted_older_ = 0;           // the last entry of an older term committed by counting
 
-  StateMachine machine_;       // after all that is known as committed
-  std::vector<State> states_;  // after so many entries
+  StateMachine machine_;       // has applied all entries known to be committed
+  std::vector<State> states_;  // by the number of entries applied
   bool sees_all_ = true;
 
   ReadSubject keyless_reads_;
   std::unordered_set<std::uint64_t> committed_requests_;
-  std::unordered_set<std::uint64_t> changing_transactions_;  // others only read
+  std::unordered_set<std::uint64_t> changing_transactions_;  // transactions that write
   std::map<Place, std::vector<Change>> changes_;
   std::unordered_map<std::uint64_t, OpenRead> open_reads_;
 };

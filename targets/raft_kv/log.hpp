@@ -1,4 +1,8 @@
-// The replicated log, and the client operations that its entries hold.
+// The replicated log in memory. It holds the entries after the base, which is the last entry
+// included in the snapshot.
+//
+// Source: Raft paper, sections 5.3 and 7. Cost: append and lookup are O(1); truncation and
+// compaction are linear in the entries moved.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +20,7 @@
 
 namespace faultrig::raft_kv {
 
-// What clients can ask for: request bodies without what belongs to the message.
+// Client operations. An operation is a request body without its envelope fields, such as `msg_id`.
 //
 // The bodies are Maelstrom's where it has the workload: read {key}, write {key, value}, cas {key,
 // from, to, create_if_not_exists?} (lin-kv); txn {txn: [["r", key, null], ["w", key, value] or
@@ -24,7 +28,6 @@ namespace faultrig::raft_kv {
 // "set"} (g-set); add {delta} and read {of: "counter"} (g-counter); generate (unique-ids); enqueue
 // {value} and dequeue. The `of` is put in by the node that a client asks, when the request names no
 // key (targets/kit/read_subject.hpp).
-// Implemented in operations.cpp.
 
 enum class OperationKind {
   read,
@@ -41,42 +44,34 @@ enum class OperationKind {
 };
 inline bool reads_only(OperationKind kind) { return kind <= OperationKind::read_counter; }
 
-// Empty when the body has none.
+// Returns the body's `type`, or an empty string.
 const std::string& type_of(const Value& body);
-// Nothing when the operation is not well-formed. How deep its values are does not count here.
+// Returns nullopt if the operation is malformed. The nesting depth is not checked here.
 std::optional<OperationKind> kind_of(const Value& operation);
 struct Problem {
   ErrorCode code{};
-  std::string text = {};  // empty: there is none
+  std::string text = {};  // empty if the request is valid
 };
-// Why the request, which is an operation with its `msg_id`, cannot be served.
+// Validates a request, which is an operation with its `msg_id`.
 Problem problem_of(const Value& request);
-// The body without the fields that belong to the message.
+// Returns the body without its envelope fields.
 Value operation_of(const Value& body);
 
-// An access of a transaction: ["r", key, null], ["w", key, value] or ["append", key, element].
-// Whether it writes.
+// Returns whether a transaction's micro-operation is a "w" or an "append", rather than an "r".
 bool is_write_access(const Value& access);
-// Whether it changes nothing, and needs no place in the log. Requires a well-formed operation.
+// Returns whether a well-formed operation is read-only, and so needs no log entry.
 bool is_read(const Value& operation);
 
 }  // namespace faultrig::raft_kv
-
-// The replicated log in memory: the entries after a snapshot's last one (the base), and what they
-// hold.
-//
-// Source: Raft paper, section 5.3 and section 7. Cost: append and lookup O(1); truncation and
-// compaction linear in what moves.
 
 namespace faultrig::raft_kv {
 
 using Term = std::int64_t;   // from 1; 0 is before the first election
 using Index = std::int64_t;  // from 1; 0 is before the first entry
-// Far beyond any real term or index, and sums of two of them still fit. Readers refuse what is
-// larger.
+// The upper bound for terms and indexes, low enough to add two. Decoding rejects larger values.
 inline constexpr std::int64_t largest_number = std::int64_t{1} << 53;
 
-// What a client asked for.
+// A client's operation, with the client's name and msg_id for detecting duplicates.
 struct Command {
   std::string client;
   std::int64_t id = 0;
@@ -93,22 +88,22 @@ inline std::uint64_t digest_of(const Value& key, const Value& value) {
   return combine(stable_hash(key), stable_hash(value));
 }
 
-// The same with what storing and applying it needs to know. That is found out once: in a simulation
-// the logs of all nodes share it.
+// The command of a log entry, with everything needed to store and apply it. That is computed once,
+// and in a simulation all nodes' logs share it.
 struct LogCommand {
   explicit LogCommand(const Value& what) : LogCommand(what, field_from<Command>(what)) {}
   explicit LogCommand(Command asked) : LogCommand{field_value(asked), std::move(asked)} {}
 
-  Value value;             // nil: the empty entry with which a leader opens its term
-  std::uint64_t hash = 0;  // stable_hash of it
-  std::string bytes;       // as append_value writes it
+  Value value;             // nil for the no-op entry that starts a leader's term
+  std::uint64_t hash = 0;  // stable_hash(value)
+  std::string bytes;       // `value` as encoded by append_value
 
-  std::optional<Command> command;  // when the value is one
-  std::uint64_t fingerprint = 0;   // of the operation
-  // What it changes; empty for one that only reads, or is not well-formed.
+  std::optional<Command> command;  // set if `value` is a client's command
+  std::uint64_t fingerprint = 0;   // the hash of its operation
+  // The kind of the operation; nullopt if it is read-only or malformed.
   std::optional<OperationKind> change;
-  std::uint64_t register_digest = 0;  // of a write or a cas: of the key and what it gets
-  // Who belongs to the cluster from this entry on, where that is what it says: membership.cpp.
+  std::uint64_t register_digest = 0;  // for a write or cas: digest_of(key, new value)
+  // The cluster's new members, if this is a configuration entry (membership.cpp).
   std::optional<std::vector<std::string>> members;
 
  private:
@@ -132,7 +127,7 @@ struct LogCommand {
   }
 };
 using SharedCommand = std::shared_ptr<const LogCommand>;
-// The command that is nil.
+// Returns the no-op command.
 inline const SharedCommand& no_command() {
   static const SharedCommand nothing = std::make_shared<const LogCommand>(Value());
   return nothing;
@@ -140,7 +135,7 @@ inline const SharedCommand& no_command() {
 
 struct Entry {
   Term term = 0;
-  std::uint64_t digest = 0;  // of both: entries are compared all the time
+  std::uint64_t digest = 0;  // the hash of term and command, for fast comparisons
   SharedCommand command = no_command();
 
   Entry() = default;
@@ -164,21 +159,21 @@ class Log {
   Term base_term() const { return base_term_; }
   Index last_index() const { return base_index_ + std::ssize(entries_); }
   Term last_term() const { return entries_.empty() ? base_term_ : entries_.back().term; }
-  // Grows with every change; equal numbers of one node's log mean an unchanged log.
+  // Returns a counter that grows with every change to this log.
   std::uint64_t version() const { return version_; }
 
-  // nullptr at the base, below it and beyond the end.
+  // Returns null unless base_index < index <= last_index.
   const Entry* find(Index index) const {
     const bool is_here = index > base_index_ && index <= last_index();
     return is_here ? &entries_[static_cast<std::size_t>(index - base_index_ - 1)] : nullptr;
   }
-  // Requires that it is there.
+  // Throws std::logic_error if the log does not have the entry.
   const Entry& at(Index index) const {
     const Entry* entry = find(index);
     require(entry != nullptr, "it has the entry");
     return *entry;
   }
-  // The base counts; nothing below it or beyond the end.
+  // Returns nullopt unless base_index <= index <= last_index.
   std::optional<Term> term_at(Index index) const {
     if (index == base_index_) return base_term_;
     const Entry* entry = find(index);
@@ -204,7 +199,7 @@ class Log {
     base_index_ = index;
     ++version_;
   }
-  // Empty, after a snapshot of somebody else's log.
+  // Discards all entries and sets a new base, as when a leader's snapshot is installed.
   void reset(Index base_index, Term base_term) {
     entries_.clear();
     base_index_ = base_index;
@@ -212,7 +207,7 @@ class Log {
     ++version_;
   }
 
-  // Entries from `first` on within both limits, always at least one when there is one.
+  // Returns the entries from `first` on that fit both limits, but at least one if there is any.
   std::vector<Entry> slice(Index first, std::int64_t max_entries, std::int64_t max_bytes) const {
     std::vector<Entry> result;
     std::int64_t bytes = 0;
@@ -224,12 +219,12 @@ class Log {
     }
     return result;
   }
-  // The first index, above the base, of the run of entries with the term that `index` has.
+  // Returns the first index after the base whose entry has the same term as the one at `index`.
   Index first_of_run(Index index) const {
     while (index > base_index_ + 1 && at(index - 1).term == at(index).term) --index;
     return index;
   }
-  // The last entry of that term, when the log still has one (the base included).
+  // Returns the last index with that term, which may be the base, or nullopt.
   std::optional<Index> last_with_term(Term term) const {
     Index index = last_index();
     while (index > base_index_ && at(index).term > term) --index;
@@ -237,8 +232,8 @@ class Log {
   }
 
  private:
-  // On in every build: it guards our own logic. One that fails ends the node, with a message that
-  // the host logs, instead of letting it go on with a state that must not be.
+  // An assertion that is active in every build. A failure ends the node with a message that the
+  // host logs, so that it cannot continue with a corrupt state.
   static void require(bool holds, const char* what) {
     if (!holds) throw std::logic_error(std::string("the log of raft_kv: does not hold: ") + what);
   }
@@ -251,7 +246,7 @@ class Log {
 
 }  // namespace faultrig::raft_kv
 
-// [term, command]; its digest was made with it.
+// Encodes an entry as [term, command], and uses its cached digest.
 template <>
 struct faultrig::FieldForm<faultrig::raft_kv::Entry> {
   using Entry = raft_kv::Entry;

@@ -1,4 +1,4 @@
-// What raft_kv nodes say to each other; its way to message bodies and back follows from the fields
+// The messages between raft_kv nodes. Their field lists define their encoding
 // (targets/kit/fields.hpp).
 //
 // Source: Raft paper, Figure 2 (votes, appends) and Figure 13 (snapshots, here without chunks);
@@ -19,13 +19,14 @@
 
 namespace faultrig::raft_kv {
 
-// By which one message may raise a node's term. Elections raise it by one; without a bound a single
-// wrong message could bring it to the highest that there is, and no election could follow. A node
-// that is further behind than this comes closer with every message.
+// The most that one message can raise a node's term. Without a bound, one corrupt message could
+// raise it to the maximum, and no election could follow. A node that is further behind catches up
+// over several messages.
 inline constexpr Term longest_leap = std::int64_t{1} << 40;
-// Leaves room for more entries behind a snapshot than a log will ever have.
+// Leaves room for more entries after a snapshot than a log will ever have.
 inline constexpr Index largest_snapshot_index = largest_number / 2;
 
+// Declares an integer field that ranges from `low` to `largest_number`.
 template <typename Message>
 constexpr FieldOf<Message, std::int64_t> number(std::string_view name,
                                                 std::int64_t Message::*member,
@@ -49,8 +50,8 @@ using PreVote = VoteRequest<false>;
 using RequestVote = VoteRequest<true>;
 struct PreVoteReply {
   static constexpr std::string_view type = "pre_vote_reply";
-  Term term = 0;  // of the replier
-  Term asked_term = 0;
+  Term term = 0;        // the sender's current term
+  Term asked_term = 0;  // the term in the PreVote
   bool granted = false;
   static constexpr auto fields = std::tuple(number("term", &PreVoteReply::term),
                                             number("asked_term", &PreVoteReply::asked_term),
@@ -75,7 +76,7 @@ struct AppendEntries {
       number("term", &AppendEntries::term, 1), number("prev_index", &AppendEntries::prev_index),
       number("prev_term", &AppendEntries::prev_term), number("commit", &AppendEntries::commit),
       number("round", &AppendEntries::round), field("entries", &AppendEntries::entries));
-  // Terms never fall and never pass the leader's.
+  // Checks that the entries' terms never decrease and never exceed the leader's.
   bool is_sound() const {
     Term lowest = prev_term;
     for (const Entry& entry : entries) {
@@ -84,20 +85,20 @@ struct AppendEntries {
     }
     return lowest <= term && (prev_index > 0 || prev_term == 0);
   }
-  // Entries one by one and not as a list: stored runs have this digest.
+  // Hashes the entries one by one, not as a list, to match the digests in stored runs.
   std::uint64_t digest() const {
     std::uint64_t hash = field_digest(std::tuple(term, prev_index, prev_term, commit, round));
     for (const Entry& entry : entries) hash = combine(hash, entry.digest);
     return hash;
   }
 };
-// To an append or a snapshot.
+// The reply to AppendEntries or InstallSnapshot.
 struct AppendReply {
   static constexpr std::string_view type = "append_reply";
   Term term = 0;
   bool accepted = false;
-  Index prev_index = 0;    // of the append that is answered
-  Index index = 0;         // accepted: all up to here agree and are durable; else: go on from here
+  Index prev_index = 0;    // copied from the AppendEntries
+  Index index = 0;         // accepted: the durable matchIndex; rejected: the index to retry from
   Term conflict_term = 0;  // rejected: the term found at prev_index, 0 when the log is too short
   std::int64_t round = 0;
   static constexpr auto fields = std::tuple(
@@ -119,7 +120,7 @@ struct InstallSnapshot {
                  number("round", &InstallSnapshot::round), field("state", &InstallSnapshot::state));
   bool is_sound() const { return last_term <= term && state.is_map(); }
 };
-// A client's request handed on by a follower, and the answer on its way back.
+// A client's request, which a follower forwards to the leader.
 struct Forward {
   static constexpr std::string_view type = "forward";
   std::int64_t id = 0;  // chosen by the follower

@@ -1,14 +1,13 @@
-// One member of a Raft cluster that keeps a key-value map: the state of Figure 2 and one method a
-// message. The methods live in files by phase: election, replication, snapshot, reads,
-// client_requests, membership, persistence.
+// One server of a Raft cluster that replicates a key-value map. It has the state of Figure 2 and
+// one handler for each message. Each part of the protocol has one source file.
 //
 // Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended
 // version), and Ongaro's dissertation (2014): pre-vote 9.6, check-quorum 6.2, ReadIndex 6.4, client
 // sessions 6.3, disk write in parallel with replication 10.2.1, changes of members by one server at
 // a time 4.1 and 4.2, with its author's correction of 2015.
 //
-// Persist before promise: a message that promises something (a vote, a term, entries) is held until
-// the disk has what it promises; see persistence.cpp.
+// A message that depends on persistent state (a term, a vote or entries) is not sent until that
+// state is durable; see persistence.cpp.
 #pragma once
 
 #include <algorithm>
@@ -48,7 +47,7 @@ class RaftNode final : public Node {
   std::size_t cluster_size() const { return members().size(); }
   bool has_member(NodeNumber place) const { return std::ranges::binary_search(members(), place); }
   const std::vector<NodeNumber>& members() const { return configurations_[in_use_].members; }
-  // Whether it began this life as an empty node that joins a cluster.
+  // Returns whether the node last started as an empty server that joins an existing cluster.
   bool has_joined() const { return has_joined_; }
   Role role() const { return role_; }
   Term term() const { return hard_.term; }
@@ -58,13 +57,13 @@ class RaftNode final : public Node {
   Index applied_index() const { return applied_; }
   const Snapshot& snapshot() const { return snapshot_; }
   const StateMachine& machine() const { return machine_; }
-  // Term and vote as this node believes them safe on its disk.
+  // Returns the term and vote that this node believes to be durable.
   const HardState& promised() const { return promised_; }
-  // Grows with every change of it in this life.
+  // Returns how many writes of the term and vote have completed since the node started.
   std::uint64_t promises() const { return promises_; }
-  // Entries up to here are, as this node believes, safe on its disk.
+  // Returns the last index that this node believes to be durable.
   Index durable_index() const { return durable_; }
-  // Steps in this life; 1 after the start.
+  // Returns the number of steps since the node started, including the start itself.
   std::uint64_t steps() const { return steps_; }
   // Whether a read would be answered on a lease now.
   bool holds_lease() const;
@@ -73,7 +72,7 @@ class RaftNode final : public Node {
   // What a leader knows of a follower (Figure 2, volatile state on leaders). At most one message
   // with entries is outstanding, so what arrives meanwhile travels as one batch.
   struct Peer {
-    NodeNumber place = 0;
+    NodeNumber place = 0;  // the follower's node index
     Index next = 1;
     Index match = 0;
     Index outstanding = 0;  // the last entry of that message; 0: there is none
@@ -81,7 +80,7 @@ class RaftNode final : public Node {
     NodeTime heard_at{0};
     std::int64_t acked_round = 0;
     bool is_member = true;
-    // What answers an earlier round came from the node that had this name before.
+    // Replies to earlier rounds come from a removed server that had the same name.
     std::int64_t first_round = 0;
   };
   // Who belongs to the cluster from the entry at `index` on.
@@ -89,35 +88,37 @@ class RaftNode final : public Node {
     Index index = 0;
     std::vector<NodeNumber> members;  // ascending
   };
-  // A request of a client of ours, or one that a follower handed on.
+  // A request from one of this node's clients, or one that a follower forwarded.
   struct Request {
     std::string client;
     Value body;                     // an operation with its `msg_id`
-    NodeNumber follower = no_node;  // no_node: our own client
+    NodeNumber follower = no_node;  // the forwarder, or no_node for a local client
     std::int64_t forward_id = 0;
-    Term term = 0;  // of its entry, once it has one
+    Term term = 0;  // the term of its log entry, once it has one
   };
-  // What answers a client whose request the leader has; the request itself may be large.
+  // What is needed to answer a request that was forwarded to the leader. The request itself may be
+  // large, and is not kept.
   struct HandedOn {
     std::string client;
     Value msg_id;
     bool is_read = false;
   };
-  struct ReadRound {  // there is none without reads
+  // The reads that wait for one ReadIndex round. If `reads` is empty, no round is in progress.
+  struct ReadRound {
     std::int64_t round = 0;
     Index read_index = 0;
     std::vector<Request> reads;
   };
   struct PendingWrite {
     PersistId id = 0;
-    Index through = 0;  // the log is safe up to here once it is done
+    Index through = 0;  // the log is durable up to here once the write completes
     std::optional<HardState> state;
   };
   struct HeldMessage {
     NodeNumber dest = 0;
     SharedPeerBody body;
-    PersistId state_write = 0;  // must be done
-    Index match = 0;            // must be durable
+    PersistId state_write = 0;  // it waits for this write of the term and vote
+    Index match = 0;            // it waits for the log to be durable up to here
   };
 
   void on_start(const Start& start);
@@ -125,13 +126,14 @@ class RaftNode final : public Node {
   void on_message(const MessageReceived& received);
   const NodeName& name_of(NodeNumber place) const;  // empty for no_node
   bool is_majority(std::size_t nodes) const { return 2 * nodes > cluster_size(); }
-  // Whether a majority has reached that value, and the most that one has; this node has `own`.
+  // Returns whether a majority has at least `value` in the field `of_peer`. This node has `own`.
   template <typename T>
   bool is_reached(T value, T own, T Peer::*of_peer) const {
     const auto has_it = [&](const Peer& peer) { return peer.is_member && peer.*of_peer >= value; };
     return is_majority(std::size_t{is_member_ && own >= value} +
                        std::ranges::count_if(peers_, has_it));
   }
+  // Returns the highest value that a majority has reached.
   template <typename T>
   T reached_by_majority(T own, T Peer::*of_peer) const {
     T most = is_reached(own, own, of_peer) ? own : T();
@@ -145,13 +147,19 @@ class RaftNode final : public Node {
   // election.cpp
   void reset_election_timer();
   bool heard_leader_recently() const;
+  // Returns whether a candidate's log is at least as up-to-date as this one (section 5.4.1).
   bool may_lead(Index last_index, Term last_term) const;
+  // Becomes a follower and returns true if `term` is higher than the current term.
   bool steps_down_for(Term term);
   void become_follower(Term term, NodeNumber leader);
+  // Sets the known leader. If it changes, requests forwarded to the old one fail.
   void follow(NodeNumber leader);
+  // Accepts `from` as the leader and resets the election timer. Returns false if this node leads
+  // the same term, which takes a bug.
   bool hears_leader(NodeNumber from, Term term);
   void start_pre_vote();
   void start_election();
+  // With a majority of votes, moves from pre-candidate to candidate, or from candidate to leader.
   void advance_candidacy();
   void become_leader();
   void handle(NodeNumber from, const PreVote& message);
@@ -161,12 +169,15 @@ class RaftNode final : public Node {
 
   // replication.cpp
   void on_heartbeat_timer();
+  // Appends an entry to the leader's log in the current term.
   void append_own(SharedCommand command);
   void replicate_to(Peer& peer);
+  // Returns the AppendEntries message that follows index `prev`.
   const SharedPeerBody& append_body(Index prev, bool with_entries);
   void send_empty_appends();
   void take_entries(const AppendEntries& message, Index prev_index, std::size_t skip);
   void reject(NodeNumber from, const AppendEntries& message);
+  // Lowers the follower's nextIndex after a rejection.
   void back_up(Peer& peer, const AppendReply& message);
   void advance_commit();
   void commit_to(Index index);
@@ -197,6 +208,7 @@ class RaftNode final : public Node {
   void answer(const Request& request, Value reply);
   void refuse(const Request& request, const std::string& why);
   void answer_applied(Index index, Term term, const Value& reply);
+  // Sends an indefinite error to the clients that wait for entries `first` to `last`.
   void answer_lost(Index first, Index last);
   void give_up_forwarded();
   void handle(NodeNumber from, const Forward& message);
@@ -204,12 +216,16 @@ class RaftNode final : public Node {
 
   // membership.cpp
   void on_member_request(const Message& message, bool joins);
+  // Returns why a membership change cannot start now, or an empty string if it can.
   std::string why_no_change() const;
   Configuration configuration_of(Index index, const std::vector<std::string>& names) const;
+  // Adopts the configuration in a newly appended entry, if it has one.
   void note_appended(Index index);
+  // Rolls back the configurations whose entries were truncated, from index `first` on.
   void note_cut(Index first);
   void read_configurations();
   void use_configuration();
+  // Returns a snapshot's state with the configuration as of `index` added.
   Value with_members(Value state, Index index) const;
   void leave_if_removed();
 
@@ -231,33 +247,33 @@ class RaftNode final : public Node {
   RaftConfig config_;
   BugSet bugs_;
   std::uint64_t steps_ = 0;
-  std::vector<NodeName> nodes_;  // all
+  std::vector<NodeName> nodes_;  // all nodes, including those that are not members
   NodeNumber self_ = no_node;
   Random random_{0};
 
-  // Persistent (Figure 2), as in memory.
+  // Persistent state (Figure 2). These in-memory copies may be ahead of the disk.
   HardState hard_;
   Log log_;
   Snapshot snapshot_;
 
   // Volatile.
   Role role_ = Role::follower;
-  NodeNumber leader_ = no_node;  // of this term, as far as known
-  NodeTime leader_heard_at_{0};  // or the start, at which that was forgotten
+  NodeNumber leader_ = no_node;  // the current term's leader, if known
+  NodeTime leader_heard_at_{0};  // a restart sets it to the start time
   Index commit_ = 0;
   Index applied_ = 0;
   StateMachine machine_;
-  std::set<NodeNumber> votes_;  // of others, in this candidacy
+  std::set<NodeNumber> votes_;  // votes from other nodes in this election
   std::vector<Peer> peers_;     // in the order of their names
 
-  // What the snapshot and the log say, ascending; the last one is in use, committed or not.
+  // The configurations in the snapshot and the log, by index. The last is in use, committed or not.
   std::vector<Configuration> configurations_;
   std::size_t in_use_ = 0;
-  bool is_member_ = true;  // by that one, as is Peer::is_member
+  bool is_member_ = true;  // in the configuration in use, like Peer::is_member
   bool has_joined_ = false;
 
-  // The last append that was made, for followers that need the same one, and what it was made from:
-  // version of the log, term, previous index, commit, round, whether it has entries.
+  // Caches the last AppendEntries for other followers that need the same one. The key is the log
+  // version, term, previous index, commit index, round, and whether it has entries.
   std::tuple<std::uint64_t, Term, Index, Index, std::int64_t, bool> last_append_;
   SharedPeerBody last_append_body_;
 
@@ -265,23 +281,23 @@ class RaftNode final : public Node {
   std::int64_t round_ = 0;
   std::vector<Request> waiting_reads_;  // for the next round
   ReadRound read_round_;                // in progress
-  // With leases only, by their clock: when the rounds were sent that are not confirmed yet, and
-  // when the newest confirmed one was.
+  // For leases only: when each unconfirmed round and the newest confirmed one were sent, according
+  // to lease_clock().
   std::map<std::int64_t, NodeTime> round_starts_;
   std::optional<NodeTime> lease_from_;
 
   // Clients.
   std::multimap<Index, Request> waiters_;    // by the entry that they wait for
-  std::map<std::int64_t, HandedOn> handed_;  // on their way through the leader
+  std::map<std::int64_t, HandedOn> handed_;  // requests forwarded to the leader, by id
   std::int64_t next_forward_id_ = 0;
 
   // Persistence.
   PersistId next_write_ = 1;
   PersistId done_write_ = 0;
-  PersistId state_write_ = 0;        // the last one with term and vote
-  Index written_ = 0;                // entries handed to the disk
-  Index durable_ = 0;                // entries safe on the disk
-  PersistId entries_in_flight_ = 0;  // a leader's write of entries that is not done
+  PersistId state_write_ = 0;        // the last write of the term and vote
+  Index written_ = 0;                // the last index submitted to the disk
+  Index durable_ = 0;                // the last durable index
+  PersistId entries_in_flight_ = 0;  // the last write of entries; a leader has one at a time
   HardState promised_;
   std::uint64_t promises_ = 0;
   std::deque<PendingWrite> pending_writes_;
@@ -300,10 +316,11 @@ class RaftNode final : public Node {
   Effects* effects_ = nullptr;
 };
 
-// To whoever asked for a change of members, once it is committed.
+// Returns the reply to a membership change whose entry is committed.
 Value members_reply(const LogCommand& command);
 
 inline NodeTime milliseconds(std::int64_t count) { return std::chrono::milliseconds(count); }
+// Wraps a message in a body that can be sent to several peers.
 template <typename T>
 SharedPeerBody shared(T message) {
   return std::make_shared<const PeerBody>(std::in_place_type<T>, std::move(message));

@@ -1,10 +1,10 @@
 // The replicated state: the data that clients see, and their sessions. Deterministic; knows nothing
 // of Raft.
 //
-// The data are of several types, each apart from the others: registers by key, a set that only
-// grows, a counter, a queue, and the ids given out, which are numbers in a row. What clients do
-// with them is in log.hpp. What is empty costs nothing in a snapshot. Cost: O(log n) an
-// operation, a read of the whole set is linear; digests are kept up to date.
+// It holds independent objects: registers by key, a grow-only set, a counter, a queue and a
+// generator of consecutive ids. operations.hpp lists their operations. Empty objects take no space
+// in a snapshot. Cost: O(log n) per operation, but linear for a read of the set. Digests are
+// updated incrementally.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,8 @@
 
 namespace faultrig::raft_kv {
 
-// Values by key, with a digest that is kept up to date: equal contents have equal ones, however
-// they came about.
+// A map from keys to values with an incrementally updated digest. Equal contents have equal
+// digests.
 class Contents {
  public:
   const Value* find(const Value& key) const {
@@ -33,7 +33,7 @@ class Contents {
     digest_ += digest - held.second;
     held = {value, digest};
   }
-  // Nil when there is none.
+  // Removes the smallest key and returns its value, or nil if the map is empty.
   Value take_first() {
     if (held_.empty()) return Value();
     const auto [value, digest] = held_.begin()->second;
@@ -42,7 +42,7 @@ class Contents {
     return value;
   }
   std::uint64_t digest() const { return digest_; }
-  // Each value with the digest of it and its key.
+  // Returns the map from each key to its value and digest_of(key, value).
   const auto& held() const { return held_; }
   Value::List keys() const {
     const auto keys = std::views::keys(held_);
@@ -51,7 +51,7 @@ class Contents {
 
  private:
   std::map<Value, std::pair<Value, std::uint64_t>> held_;
-  std::uint64_t digest_ = 0;  // the sum of theirs
+  std::uint64_t digest_ = 0;  // the sum of the entries' digests
 };
 
 class StateMachine {
@@ -59,10 +59,10 @@ class StateMachine {
   explicit StateMachine(SessionLimits limits) : sessions_(limits) {}
   const SessionLimits& limits() const { return sessions_.limits(); }
 
-  // Does the command once; a repeat gets the reply of the first time. A nil command (a leader's
-  // opening entry) or one that is not well-formed does nothing and gives nil.
+  // Executes the command and returns its reply. A duplicate only gets the cached reply. A no-op or
+  // a malformed command does nothing and returns nil.
   Value apply(const LogCommand& command);
-  // The reply body to an operation that only reads.
+  // Returns the reply body for a read-only operation.
   Value read(const Value& operation) const;
 
   const Contents& registers() const { return registers_; }
@@ -71,22 +71,22 @@ class StateMachine {
   const Sessions& sessions() const { return sessions_; }
   std::uint64_t data_digest() const;
   Value to_value(bool with_sessions = true) const;
-  // Nothing when the value was not made by to_value.
+  // Returns nullopt if the value is not from to_value.
   static std::optional<StateMachine> from_value(const Value& value, SessionLimits limits);
 
  private:
-  // Requires that it changes something.
+  // Requires that `command.change` is set.
   Value execute(const LogCommand& command);
   Value compare_and_set(const LogCommand& command);
   Value add_to_counter(std::int64_t delta);
-  // Does the accesses in their order, each seeing those before it, and fills in what was read.
+  // Runs the micro-operations in order, each seeing the earlier ones, and fills in the reads.
   template <typename Write>
   Value transact(const Value& accesses, Write write) const;
   void write_access(const Value::List& access);
 
   Contents registers_;
-  Contents set_;    // each element with nil
-  Contents queue_;  // by place, the first value that was ever put in at 0
+  Contents set_;    // the elements are the keys; the values are nil
+  Contents queue_;  // keyed by position; the first value ever enqueued has 0
   std::int64_t queue_end_ = 0;
   std::int64_t counter_ = 0;
   std::int64_t ids_ = 0;

@@ -26,16 +26,17 @@ struct Snapshot {
   Value state;
 };
 
+// The paper's currentTerm and votedFor.
 struct HardState {
   Term term = 0;
-  std::string vote;  // for whom in this term; empty: for nobody
+  std::string vote;  // empty if the node has not voted in this term
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 
 void append_state(std::string& out, const HardState& state);
 void append_snapshot(std::string& out, const Snapshot& snapshot);
 void append_entry(std::string& out, Index index, const Entry& entry);
-// The whole file, as after a snapshot.
+// Returns the contents of a whole log file, as it is rewritten after a snapshot.
 std::string encode_file(const HardState& state, const Snapshot& snapshot, const Log& log);
 
 struct Recovered {
@@ -44,13 +45,13 @@ struct Recovered {
   Log log;
   std::optional<TornTail> torn;
 };
-// Takes the state of a snapshot that was read; false when it is none.
+// Receives the state in a recovered snapshot. Returns false if it is invalid.
 using TakeState = std::function<bool(const Value&)>;
-// Total: any bytes give the longest good beginning.
+// Recovers from the longest valid prefix of any bytes.
 Recovered recover(
     std::string_view bytes, const TakeState& take_state = [](const Value&) { return true; });
-// Spares `recover` in this thread the making of a command that it finds on a disk. In a simulation
-// nodes start again and again, and all have the same entries; so the last 4096 commands are kept.
+// Caches the command so that `recover` on this thread need not decode it again. Simulated nodes
+// restart often and all have the same entries. The cache holds the last 4096 commands.
 void keep_known(const SharedCommand& command);
 
 }  // namespace faultrig::raft_kv

@@ -1,10 +1,10 @@
-// A limit that many gateways keep together: each key has a bucket of `burst` tokens, which fills up
-// again at `rate` tokens a second, and a request takes one or is turned away.
+// A rate limiter that many gateways share. Each key has a token bucket of size `burst`, which
+// refills at `rate` tokens per second. A request takes a token or is rejected.
 //
-// The first node has the buckets; the others ask it. Its monotonic clock fills them, so nobody who
-// sets the time of day can. What was taken is not written down: after a restart all buckets are
-// empty, which turns some away and lets nobody through who should not be. A gateway that cannot
-// reach it turns everybody away.
+// The first node keeps the buckets, and refills them by its monotonic clock, so setting the wall
+// clock has no effect. Nothing is persisted: after a restart all buckets are empty, which may
+// reject too much but never admits too much. A gateway that cannot reach the first node fails
+// closed.
 //
 // Source: RFC 2697, "A Single Rate Three Color Marker" (1999), which meters by such buckets.
 #include <fmt/format.h>
@@ -74,7 +74,7 @@ Value::Map answer_with(bool is_admitted) {
 
 }  // namespace
 
-// rate_limiter for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<LimiterNode>("rate_limiter", config_options(), bugs_named);

@@ -1,10 +1,9 @@
-// A service on many nodes, and callers that find it. The first node has the registry: every
-// instance says again and again that it is there, and is forgotten when it does not for `ttl_ms`.
-// Each node is a caller, too: it fetches the list, takes the instances in turn, and goes on to the
-// next when one does not answer.
+// Service discovery. The first node keeps the registry. Every instance sends it heartbeats, and
+// expires after `ttl_ms` without one. Each node is also a caller: it fetches the list, uses the
+// instances round-robin, and fails over when one does not reply.
 //
-// The registry writes nothing down. After a restart it says nothing until every instance had time
-// to be heard; callers go on with the list that they have.
+// The registry persists nothing. After a restart it stays silent until every instance has had time
+// to register, and callers keep using their cached lists.
 //
 // Source: Birrell et al., "Grapevine: An Exercise in Distributed Computing" (1982); Gray and
 // Cheriton, "Leases" (1989).
@@ -81,7 +80,7 @@ constexpr TimerId renewal = 1, retry = 2;
 
 }  // namespace
 
-// registry for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =

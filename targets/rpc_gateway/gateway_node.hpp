@@ -1,11 +1,11 @@
-// An account behind gateways: the first node keeps the ledger, and every node takes requests and
-// calls it. A call may be sent many times and counts once.
+// At-most-once RPC to a single account. The first node keeps the ledger, and every node is a
+// gateway that turns client requests into calls to it.
 //
-// A gateway sends a call again when no answer comes, later each time and never in step with others,
-// until its deadline; a circuit breaker spares a ledger that does not answer. The ledger remembers
-// the result of each call, on its disk with the change itself, until the gateway says that it is
-// over. Sources: Birrell, Nelson, "Implementing Remote Procedure Calls" (1984); RFC draft
-// "The Idempotency-Key HTTP Header Field"; Brooker, "Exponential Backoff and Jitter" (2015).
+// A gateway retries a call with exponential backoff and jitter until its deadline, and a circuit
+// breaker protects an unresponsive ledger. The ledger persists each call's result together with its
+// effect, and keeps it until the gateway reports the call as finished. Sources: Birrell, Nelson,
+// "Implementing Remote Procedure Calls" (1984); RFC draft "The Idempotency-Key HTTP Header Field";
+// Brooker, "Exponential Backoff and Jitter" (2015).
 #pragma once
 
 #include <cstdint>
@@ -25,10 +25,8 @@
 
 namespace faultrig::rpc_gateway {
 
-// Calls between rpc_gateway nodes, and what the ledger writes to its disk.
-
-// One request of a client, however often it is sent. It names the gateway, since each counts its
-// own, and its life, since a restarted one counts anew.
+// The idempotency key of a request, which all its retries share. It includes the gateway and its
+// incarnation (`life`), because each gateway counts on its own and starts over after a restart.
 struct CallId {
   Place gateway = 0;
   std::int64_t life = 0;
@@ -39,10 +37,11 @@ struct CallId {
   friend auto operator<=>(const CallId&, const CallId&) = default;
 };
 
+// A call to the ledger. It is also the ledger's log record.
 struct Call {
   static constexpr std::string_view type = "call";
   CallId id;
-  std::int64_t settled = 0;  // calls of this gateway below are over and will not come again
+  std::int64_t settled = 0;  // the gateway will not retry calls with lower numbers
   std::int64_t amount = 0;   // 0 only asks for the balance
   static constexpr auto fields =
       std::tuple(field("amount", &Call::amount, -largest_field), field("id", &Call::id),
@@ -50,8 +49,8 @@ struct Call {
 };
 struct Result {
   static constexpr std::string_view type = "result";
-  std::int64_t life = 0;    // of the gateway that has called ...
-  std::int64_t number = 0;  // ... and the number that it gave the call
+  std::int64_t life = 0;    // copied from the CallId
+  std::int64_t number = 0;  // copied from the CallId
   std::int64_t balance = 0;
   bool is_refused = false;
   static constexpr auto fields = std::tuple(
@@ -61,16 +60,16 @@ struct Result {
 
 using PeerMessage = std::variant<Call, Result>;
 
-// A circuit breaker: closed it lets calls through, open it refuses them, and half-open it lets one
-// through to see. Time is handed in. Source: Nygard, "Release It!" (2007), chapter 5.
-
+// A circuit breaker. It passes calls while closed, and opens after `failures` consecutive failures.
+// After each `pause` it is half-open and passes one trial call. Source: Nygard, "Release It!"
+// (2007), chapter 5.
 class Breaker {
  public:
   Breaker(std::int64_t failures, std::chrono::nanoseconds pause, BugSet bugs)
       : failures_(failures), pause_(pause), bugs_(bugs) {}
 
-  // Asked before every attempt; an attempt that is let through must be followed by one of the
-  // others, or by time.
+  // Returns whether an attempt may be made now. Report its outcome with succeeded() or failed(). A
+  // trial call without an outcome is followed by another after the pause.
   bool lets_through(NodeTime now) {
     if (seen_ < failures_) return true;
     if (now < closed_until_) return false;
@@ -93,7 +92,7 @@ class Breaker {
   std::int64_t failures_;
   std::chrono::nanoseconds pause_;
   BugSet bugs_;
-  std::int64_t seen_ = 0;  // attempts without an answer, in a row
+  std::int64_t seen_ = 0;  // consecutive failures
   NodeTime closed_until_{};
   bool is_probing_ = false;
 };
@@ -104,7 +103,7 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
   std::string describe() const override;
 
   std::int64_t balance() const { return balance_; }
-  // Changes that the ledger has made.
+  // Returns how many updates the ledger has applied.
   std::int64_t changes() const { return changes_; }
   bool lets_calls_through() const { return breaker_.is_closed(); }
 
@@ -116,7 +115,7 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
     NodeTime deadline{};
     NodeTime next_attempt{};
     int attempts = 0;
-    std::int64_t number = 0;  // of its first attempt
+    std::int64_t number = 0;  // the call number of its first attempt
   };
 
   void on_start(const Start& start);
@@ -124,7 +123,7 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
   void on_request(const Message& request);
   void attempt(Pending& pending);
   void handle(Place from, const Result& result);
-  // A step in the trace, as spec.lua reads it.
+  // Emits a trace event for spec.lua to check.
   void note(const char* event,
             std::initializer_list<std::pair<const char*, std::int64_t>> numbers = {});
 
@@ -142,13 +141,13 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
   std::int64_t last_number_ = 0;
   std::map<std::int64_t, Pending> pending_;  // by the number of the first attempt
   Breaker breaker_;
-  std::int64_t steps_ = 0;  // that this life has noted
+  std::int64_t steps_ = 0;  // events traced since the start
 
   std::int64_t balance_ = 0;
   std::int64_t changes_ = 0;
-  std::map<CallId, std::int64_t> results_;                          // balances after the change
-  std::set<CallId> writing_;                                        // on their way to the disk
-  std::map<std::pair<Place, std::int64_t>, std::int64_t> settled_;  // by gateway and life
+  std::map<CallId, std::int64_t> results_;                          // the balance after each call
+  std::set<CallId> writing_;                                        // calls not yet durable
+  std::map<std::pair<Place, std::int64_t>, std::int64_t> settled_;  // by gateway and incarnation
 };
 
 }  // namespace faultrig::rpc_gateway

@@ -1,10 +1,11 @@
-// Trips that are booked in three steps, each at another service and committed there at once. If a
-// step is refused or gets no answer, compensations undo it and the earlier ones, last first. So in
-// the end a trip has all its steps or none. Meanwhile others see the half of it: a saga has no
-// isolation.
+// Sagas that book a trip in three steps, each committed at once by a different service. If a step
+// is rejected or times out, compensating transactions undo it and the earlier steps in reverse
+// order. So a trip ends up with all its steps or none, but others can see it half done: a saga has
+// no isolation.
 //
-// Every node is a service, and the orchestrator of the trips that its clients ask for. It writes
-// down how far each has come, and repeats a message until it is answered.
+// Every node is a service, and orchestrates its own clients' trips. An orchestrator logs each
+// saga's progress and resends a call until it is answered. Calls may be duplicated, late or
+// reordered, so a service remembers every step of every trip.
 //
 // Source: Garcia-Molina and Salem, "Sagas" (1987).
 #include <algorithm>
@@ -128,7 +129,7 @@ constexpr std::size_t max_open = 1'000;
 
 }  // namespace
 
-// A service. Calls come twice, late and in any order, so it remembers each step of each trip.
+// --- a service ---
 
 void SagaNode::handle(Place from, const Reserve& call) {
   const Booking& booking = bookings_[call.orchestrator][{call.trip, call.step}];
@@ -172,7 +173,7 @@ void SagaNode::handle(Place from, const Audit& audit) {
   post(from, std::move(answer));
 }
 
-// saga for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<SagaNode>("saga", config_options(), bugs_named);

@@ -1,10 +1,9 @@
-// Files that are cached whole and written back when they are closed. A session works on a private
-// copy, so nobody else sees its writes until it closes. Close-to-open is all that is promised: who
-// opens a file sees every close that was done before. If two sessions overlap, the last to close
-// wins.
+// Whole-file caching with write-back on close. A session works on a private copy, so its writes are
+// invisible until it closes. The only guarantee is close-to-open consistency: an open sees every
+// earlier close. If two sessions overlap, the last to close wins.
 //
-// The first node is the server. An open asks it whether the cached version is still the latest, and
-// gets the content only if it is not. Messages are not sent again: the client gets an error.
+// The first node is the server. An open validates the cached version with it, and fetches the
+// contents only if they are stale. Lost messages are not resent; the client gets an error.
 //
 // Source: Howard et al., "Scale and Performance in a Distributed File System" (1988); the check at
 // each open: RFC 7530 (NFS version 4), section 10.3.
@@ -112,7 +111,7 @@ constexpr std::size_t max_sessions = 1'000;  // beyond it the oldest is given up
 
 }  // namespace
 
-// session_files for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<FileNode>("session_files", config_options(), bugs_named);

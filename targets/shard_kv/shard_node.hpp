@@ -1,8 +1,10 @@
-// A key-value store whose keys are shared out among groups of nodes, each a Paxos group of its own;
-// a shard master, which all nodes replicate, says which group has which shard, and moves them.
+// A sharded key-value store. Each replica group runs its own Paxos. A shard master, which all nodes
+// replicate, assigns shards to groups. So every node hosts two Paxos members, one for each of the
+// state machines defined here.
 //
-// Source: MIT 6.824, lab 4 (2015 to 2024). A node answers for the shards of its group and refuses
-// the others, which changes nothing. The leader of a group brings about what the master says.
+// Source: MIT 6.824, lab 4 (2015 to 2024). A node serves its group's shards, and rejects requests
+// for others with a definite error. Each group's leader migrates shards to match the master's
+// assignment.
 #pragma once
 
 #include <algorithm>
@@ -23,16 +25,16 @@
 
 namespace faultrig::shard_kv {
 
-// The shard master, which all nodes replicate: which group has which shard. Groups leave and join,
-// as in the labs of MIT: who leaves gives its shards to the others, who joins gets its share.
-
+// The group that a shard is assigned to.
 struct Assignment {
   std::int64_t group = 0;
-  std::int64_t since = 0;  // number of the change that made it so
+  std::int64_t since = 0;  // the number of the configuration change that assigned it
   static constexpr auto fields =
       std::tuple(field("group", &Assignment::group), field("since", &Assignment::since));
 };
 
+// The shard master's state machine. A group that leaves gives its shards to the others, and one
+// that joins gets its share.
 struct Master {
   using Config = shard_kv::Config;
   using Bugs = BugSet;
@@ -70,7 +72,8 @@ struct Master {
   std::int64_t count_of(std::int64_t group) const {
     return std::ranges::count(shards, group, &Assignment::group);
   }
-  // The group that is there with the most shards, or the fewest; of equals the first.
+  // Returns the active group with the most shards, or the fewest if `reversed`. The first wins a
+  // tie.
   std::int64_t fullest(bool reversed) const {
     std::int64_t best = -1;
     for (std::int64_t group = 0; group < groups; ++group) {
@@ -98,8 +101,8 @@ struct Master {
   }
 };
 
-// A node within a node: a member of one Paxos group, whose messages, timers and files are kept
-// apart from those of the other groups that its machine belongs to.
+// Runs several nodes inside one. Each inner node, called a part, is a member of one Paxos group.
+// Its messages, timers and files are kept apart from those of the other parts.
 
 // A message between members of group `part`.
 class PartBody final : public NativeBody {
@@ -119,13 +122,14 @@ class PartBody final : public NativeBody {
   std::uint64_t digest_;
 };
 
-// Whose writes the disk will speak of, in their order.
+// For each disk write of the outer node, in order: the part that made it, and its id in that part.
 using Writes = std::vector<std::pair<std::int64_t, PersistId>>;
 
-inline constexpr TimerId timers_of_part = 4;
+inline constexpr TimerId timers_of_part = 4;  // timer ids reserved for each part
 
-// One step of `node`, which is one of these members; its effects handed on as those of part number
-// `part` of this machine. Answers to `nobody` are dropped.
+// Runs one step of the inner `node`, and adds its effects to `effects`, tagged with `part`.
+// `members` is its group, and `last` is the outer node's last write id. Replies to `nobody` are
+// dropped.
 template <typename Inner>
 void step_part(Inner& node, std::int64_t part, const Clocks& clocks, const Input& input,
                const std::vector<NodeName>& members, Writes& writes, PersistId& last,
@@ -157,24 +161,22 @@ void step_part(Inner& node, std::int64_t part, const Clocks& clocks, const Input
   }
 }
 
-// The machine of one group: the shards that it has, and those that it is giving away.
-//
-// A shard moves in four steps, each a command in the log of a group, and each done once for a
-// change of the master however often it is asked for: the old group stops serving it (leave), the
-// new one takes over its values (install), and then the old one forgets them (drop). In between
-// nobody serves it.
-
 struct Shard {
-  std::int64_t since = 0;   // the change by which it came here
-  bool is_leaving = false;  // and by which it leaves, and where to
-  std::int64_t change = 0;
-  std::int64_t to = 0;
+  std::int64_t since = 0;   // the configuration change that brought it here
+  bool is_leaving = false;  // it is migrating, and no longer served
+  std::int64_t change = 0;  // if leaving: the configuration change that moves it
+  std::int64_t to = 0;      // if leaving: the destination group
   std::map<Value, Value> values;
   static constexpr auto fields = std::tuple(
       field("change", &Shard::change), field("is_leaving", &Shard::is_leaving),
       field("since", &Shard::since), field("to", &Shard::to), field("values", &Shard::values));
 };
 
+// A replica group's state machine: the shards that it serves or is handing over.
+//
+// A migration takes three commands in the groups' logs. The old group stops serving the shard
+// (leave), the new group takes over its values (install), and the old group deletes them (drop).
+// Each takes effect once per configuration change. No group serves the shard between the first two.
 struct Shards {
   using Config = shard_kv::Config;
   using Bugs = BugSet;
@@ -182,14 +184,15 @@ struct Shards {
   Shards(const Config& config, Bugs bugs) : config_(config), bugs_(bugs) {}
   static paxos::Faults faults(Bugs) { return {}; }
   static std::string problem_of(const Value& request);
-  static bool is_move(const std::string& type);  // a command of a node's own
+  // leave, install or drop; clients cannot send these
+  static bool is_move(const std::string& type);
   Value::Map execute(const Value& request, std::int64_t milliseconds);
 
-  // What the group begins with.
+  // Adds an empty shard to the group's initial state.
   void own(std::int64_t shard) { shards.emplace(shard, Shard{}); }
 
   std::map<std::int64_t, Shard> shards = {};
-  std::map<std::int64_t, std::int64_t> latest = {};  // change of each shard that was here
+  std::map<std::int64_t, std::int64_t> latest = {};  // the last change installed, by shard
   static constexpr auto fields =
       std::tuple(field("latest", &Shards::latest), field("shards", &Shards::shards));
 
@@ -200,7 +203,7 @@ struct Shards {
   Bugs bugs_;
 };
 
-struct Transfer {  // the values of a shard, to a member of its new group
+struct Transfer {  // sends a shard's values to a member of its new group
   static constexpr std::string_view type = "transfer";
   std::int64_t shard = 0;
   std::int64_t change = 0;
@@ -239,7 +242,7 @@ class ShardNode final : public Node {
   void move_shards();
   void step_master(const Input& input);
   void step_data(const Input& input);
-  // A command of this node's own; nobody waits for the answer.
+  // Submits an internal command to the master or to this node's group, and ignores the reply.
   void ask(bool is_for_master, Value::Map body);
   void handle(const NodeName& from, const Transfer& message);
   void handle(const NodeName& from, const Installed& message);
@@ -252,7 +255,7 @@ class ShardNode final : public Node {
   std::int64_t group_ = 0;
   NodeName self_;
   std::vector<NodeName> nodes_;
-  std::vector<NodeName> group_nodes_;  // of them, those in the group of this one
+  std::vector<NodeName> group_nodes_;  // the members of this node's group
   Random rng_{0};
   NodeTime last_move_{};
   std::int64_t ticks_ = 0;

@@ -1,8 +1,13 @@
-// A bank whose accounts lie on many nodes. Money travels between them in letters, and a read shows
-// all accounts as they were in one consistent cut, though nobody stands still for it: who begins a
-// snapshot records its own accounts and sends a marker along every channel; who gets its first
-// marker does the same; and what comes over a channel before its marker was on its way and belongs
-// to the snapshot.
+// A partitioned bank whose reads are Chandy-Lamport snapshots. Money moves between nodes in
+// messages, and a read returns a consistent cut without pausing any node. The initiator records its
+// accounts and sends a marker on every channel, and every other node does the same on its first
+// marker. Money that then arrives on a channel before its marker is recorded as the channel's
+// state.
+//
+// Messages:
+// - ask -> told: a transfer, forwarded to the owner of the debited account
+// - letter -> have: money or a marker on a FIFO channel, and a cumulative acknowledgement
+// - cut: a node's recorded state, for the initiator
 //
 // Source: Chandy and Lamport, "Distributed Snapshots" (1985).
 #include <fmt/format.h>
@@ -23,12 +28,6 @@
 #include "targets/snapshot/options.hpp"
 
 namespace faultrig::snapshot {
-
-// What snapshot nodes say to each other and write to their disks.
-//
-//   ask -> told        a transfer, handed on to the node that has the account it is taken from
-//   letter -> have     money or a marker, in order and once; how many letters have come
-//   cut                what a node has recorded for a snapshot, for the node that began it
 
 using Balances = std::map<std::int64_t, std::int64_t>;  // by account
 
@@ -104,10 +103,9 @@ struct Recorded {
 };
 using Record = std::variant<Sent, Got, Moved, Recorded>;
 
-// Letters between nodes that come once and in order, whatever the network loses, repeats or swaps
-// and whoever restarts: the channels that Chandy and Lamport assume. Both ends keep their letters
-// on the disk; what has no answer is sent again. Pure; the node sends and writes.
-
+// The reliable FIFO channels that Chandy and Lamport assume. They deliver each message once and in
+// order, despite loss, duplication, reordering and restarts. Both ends log their messages, and
+// unacknowledged ones are resent. This class does no I/O; the node sends and writes for it.
 class Links {
  public:
   // The number of the next letter for that node.
@@ -229,7 +227,7 @@ std::int64_t sum_of(const Balances& balances) {
 
 }  // namespace
 
-// Markers and what is recorded between them.
+// --- markers and recording ---
 
 // One for all who wait: it begins after each of them has asked.
 void SnapshotNode::begin_snapshot() {
@@ -327,7 +325,7 @@ void SnapshotNode::give_up_late_ones() {
   if (readings_.empty() && !readers_.empty()) begin_snapshot();
 }
 
-// snapshot for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<SnapshotNode>("snapshot", config_options(), bugs_named);

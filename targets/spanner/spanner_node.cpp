@@ -1,11 +1,17 @@
-// Transactions over keys that lie on many nodes, in the order of their stamps, which is also the
-// order in which they happened. A stamp is a time that has not come yet anywhere, and a transaction
-// is done when it has passed everywhere. So whoever begins later gets a later stamp, without asking
-// anybody, and reads as of now need no locks.
+// Externally consistent transactions over partitioned keys. A commit timestamp is no earlier than
+// TT.now().latest, and commit wait delays the result until it has passed on every node. So a
+// transaction that starts later gets a later timestamp without any communication, and read-only
+// transactions need no locks.
 //
-// Those that write lock their keys and commit in two phases. A key that is locked is refused, so
-// nobody waits for anybody in a cycle. A node that finds a lock that was left behind asks the
-// coordinator; what it does not know was undone.
+// Read-write transactions lock their keys and use two-phase commit. A lock conflict aborts at once,
+// so there are no deadlocks. A node that finds a stale lock asks the coordinator, which presumes
+// abort for a transaction that it does not know.
+//
+// Messages:
+// - ask_time -> time: polls the first node's clock
+// - prepare -> prepared: locks keys, and returns the values read and the prepare timestamp
+// - ask_fate, outcome: a transaction's commit timestamp, or 0 if it aborted
+// - read -> values: a lock-free snapshot read
 //
 // Source: Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012).
 #include <fmt/format.h>
@@ -26,13 +32,6 @@
 #include "targets/spanner/options.hpp"
 
 namespace faultrig::spanner {
-
-// What spanner nodes say to each other and write to their disks.
-//
-//   ask_time -> time        of the first node's clock
-//   prepare -> prepared     lock these keys; what was read, and from which stamp on it may commit
-//   ask_fate, outcome       how a transaction has ended: its stamp, or 0 for one that was undone
-//   read -> values          as of a stamp, without locks
 
 using Stamp = std::int64_t;  // nanoseconds of the first node's clock
 
@@ -195,7 +194,7 @@ constexpr TimerId tick = 1;
 
 }  // namespace
 
-// The keys of a node, their locks and their versions.
+// --- a shard: keys, locks and versions ---
 
 const Value& SpannerNode::value_at(const Value& key, Stamp stamp) const {
   static const Value none;
@@ -289,7 +288,7 @@ void SpannerNode::answer_readers() {
   }
 }
 
-// spanner for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<SpannerNode>("spanner", config_options(), bugs_named);

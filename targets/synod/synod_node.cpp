@@ -1,9 +1,10 @@
-// Paxos for one decree, as the paper first tells it, without a leader and without a log. Clients
-// number the decrees, and no decree has anything to do with another.
+// Single-decree Paxos, without a leader or a log. Clients number the decrees, which are independent
+// of each other.
 //
-// A proposer asks for promises for a ballot. With those of a majority it proposes the value of the
-// highest ballot that any of them has accepted, or else its own; a majority that accepts has chosen
-// it. Two proposers can outbid each other for ever, so one that has failed waits by chance.
+// A proposer asks for promises for its ballot. With promises from a majority, it proposes the value
+// of the highest ballot that any of them has accepted, or else its own. The value is chosen once a
+// majority accepts it. Two proposers can preempt each other forever, so one that fails backs off
+// for a random time.
 //
 // Source: Lamport, "Paxos Made Simple" (2001), section 2.
 #include <algorithm>
@@ -118,7 +119,7 @@ constexpr milliseconds max_wait(1'000), shortest_rest(4), longest_rest(256);
 
 }  // namespace
 
-// synod for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   return simulated_target_of<SynodNode>("synod", config_options(), bugs_named);

@@ -1,10 +1,16 @@
-// A key-value store whose keys lie in tablets, ranges that split and move between servers. The
-// first node is the master, and keeps the log; the others serve tablets.
+// A key-value store that is partitioned into tablets: key ranges that split and move between
+// servers. The first node is the master and keeps the commit log. The others are tablet servers.
 //
-// A server has its tablet in memory and answers from there. A write goes into the log first, which
-// takes it only from the present owner; so nothing is lost with a server, and the next owner begins
-// with what the log says. Reads need a lease. The master gives a tablet away when the old owner has
-// heard that it is none any more, or when its lease is over.
+// A server serves its tablet from memory. A write first goes to the log, which accepts it only from
+// the current owner, so a failed server loses nothing, and the next owner recovers from the log.
+// Reads need a lease. The master reassigns a tablet once the old owner has learned that it lost the
+// tablet, or its lease has expired.
+//
+// Messages:
+// - beat -> table: a heartbeat, answered with the tablet assignment and a lease for owners
+// - ask -> handed_back: a client's request, forwarded to the key's owner
+// - load -> content: a new owner loads a tablet
+// - append -> appended: logs a write before it becomes visible
 //
 // Source: Chang et al., "Bigtable: A Distributed Storage System for Structured Data" (2006).
 #include <fmt/format.h>
@@ -29,13 +35,6 @@
 #include "targets/tablets/options.hpp"
 
 namespace faultrig::tablets {
-
-// What tablets nodes say to each other and write to their disks.
-//
-//   beat -> table          a node is there; who has which tablet, and a lease for those who do
-//   ask -> handed_back     a client's request, for the owner of its key
-//   load -> content        a new owner takes over what was written
-//   append -> appended     a write goes into the log before anybody sees it
 
 inline constexpr Place nobody = -1;
 inline constexpr std::int64_t positions = 65'536;  // of keys, by their hashes
@@ -173,7 +172,7 @@ constexpr NodeTime client_timeout = std::chrono::milliseconds(900);
 
 }  // namespace
 
-// The node that says who has which tablet, and keeps the log.
+// --- the master ---
 
 void TabletNode::begin_as_master() {
   // Leases from before a restart may last.
@@ -301,7 +300,7 @@ void TabletNode::handle(Place from, const Append& append) {
   add(append, from);
 }
 
-// tablets for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<TabletNode>("tablets", config_options(), bugs_named);

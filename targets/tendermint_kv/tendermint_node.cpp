@@ -1,11 +1,11 @@
-// A key-value store on Tendermint: of 3f + 1 nodes f may lie. In each round one node proposes a
-// block, and all vote twice. A quorum of prevotes lets a node precommit the block, which locks it;
-// a quorum of precommits decides. A locked node prevotes another block only if the proposal brings
-// a quorum of prevotes for it that is not older than the lock.
+// A key-value store on Tendermint, which tolerates f Byzantine nodes out of 3f + 1. In each round
+// one node proposes a block, and all vote twice. After a quorum of prevotes, a node locks and
+// precommits the block, and a quorum of precommits decides it. A locked node prevotes another block
+// only if the proposal has a quorum of prevotes for it that is no older than the lock.
 //
-// The paper relies on gossip, which brings every message to everybody. Here a node that does not
-// get on repeats its own, and takes a vote of a later step as a sign that its sender is done with
-// the earlier ones. That only starts timers.
+// The paper relies on gossip to deliver every message to every node. Here a stalled node resends
+// its own messages, and takes a vote for a later step to mean that its sender has finished the
+// earlier ones. That inference only starts timers.
 //
 // Source: Buchman, Kwon, Milosevic, "The latest gossip on BFT consensus" (2018), Algorithm 1.
 #include <fmt/format.h>
@@ -127,7 +127,7 @@ class TendermintNode final : public WriteAheadNode<TendermintNode, PeerMessage, 
 
 namespace {
 
-// tendermint_kv for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 // A node that has precommitted a block prevotes no other without a proof that is as new.
 class LockWatch final : public ClusterObserver {

@@ -1,10 +1,10 @@
-// The machine of txn_queue: an input in partitions, a group of consumers that share them, and an
-// output that the consumers write in transactions. A commit makes a transaction's records visible
-// and moves the offset of its input in one step, so each message is worked on once.
+// The replicated state machine of txn_queue: a partitioned input, a consumer group, and an output
+// that the consumers write in transactions. A commit atomically publishes a transaction's records
+// and advances its input offset, so each message is processed exactly once.
 //
-// A consumer that joins gets an epoch, which fences whoever had its name before. Whenever members
-// come or go the group gets a new generation, and commits of older ones are refused. Readers see
-// committed records only, and none behind an open transaction.
+// A joining consumer gets an epoch, which fences off earlier consumers with the same name. Every
+// rebalance starts a new generation, and commits from older ones are rejected. Readers see only
+// committed records, up to the first open transaction.
 //
 // Source: Kafka, KIP-98 (transactions) and KIP-447 (their fencing by the generation); Wang et al.,
 // "Consistency and Completeness: Rethinking Distributed Stream Processing in Apache Kafka" (2021).
@@ -81,7 +81,7 @@ constexpr std::int64_t max_read = 5'000;  // offsets in one answer
 
 }  // namespace
 
-// txn_queue for a simulation (harness/node/simulated_target.hpp).
+// --- simulation ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =

@@ -1,15 +1,15 @@
-// Multi-Paxos: a log that a group agrees on, and a machine that every member feeds with it.
+// Multi-Paxos: a group agrees on a log of commands, and every member applies it to a state machine.
 //
 // Source: Lamport, "Paxos Made Simple" (2001); van Renesse and Altinbuken, "Paxos Made Moderately
 // Complex" (2015); flexible quorums: Howard, Malkhi, Spiegelman, "Flexible Paxos" (2016).
 //
-// A leader has the promises of a first quorum for its ballot, proposes each command once, and has
-// chosen it when a second quorum has it on its disks. A node that hears of no leader for a while
-// asks for promises itself; two who do so at a time are told apart by chance. A new leader proposes
-// again what it finds accepted, and fills holes with commands that do nothing. What all members
-// have executed and written down is forgotten.
+// A leader holds promises for its ballot from a phase 1 quorum. It proposes each command once, and
+// the command is chosen when a phase 2 quorum has durably accepted it. A node that hears from no
+// leader starts phase 1 itself, and random timeouts separate duelling proposers. A new leader
+// re-proposes the accepted commands that it finds, and fills gaps with no-ops. Slots that all
+// members have executed and logged are forgotten.
 //
-// Machine is the replicated state, a value with fields (fields.hpp):
+// Machine is the replicated state machine, a struct with a field list (fields.hpp):
 //
 //   struct Machine {
 //     using Config = ...;  // with election_ms and heartbeat_ms; the quorums are optional
@@ -37,30 +37,28 @@
 
 namespace faultrig::paxos {
 
-// What the members of a Paxos group say to each other and write to their disks.
-
-using Slot = std::int64_t;                      // of the log, from 1
+using Slot = std::int64_t;                      // a log position, from 1
 using Ballot = std::pair<std::int64_t, Place>;  // round and proposer; (0, 0): none yet
 
-// What a client asked for, and whose client waits for the answer. A nil body fills a hole.
+// A client's request, with the node on which the client waits. A nil body is a no-op.
 struct Command {
   Value body;
   Place origin = 0;
-  std::int64_t life = 0;    // of the origin
-  std::int64_t number = 0;  // there
-  std::int64_t time = 0;    // in milliseconds, by the clock of whoever proposed it
+  std::int64_t life = 0;    // the origin's incarnation
+  std::int64_t number = 0;  // the sequence number within that incarnation
+  std::int64_t time = 0;    // the proposer's wall clock, in milliseconds
   static constexpr auto fields =
       std::tuple(field("body", &Command::body), field("life", &Command::life),
                  field("number", &Command::number), field("origin", &Command::origin),
                  field("time", &Command::time, -largest_field));
 };
 
-struct Forward {  // to the leader
+struct Forward {  // passes a command to the leader
   static constexpr std::string_view type = "forward";
   Command command;
   static constexpr auto fields = std::tuple(field("command", &Forward::command));
 };
-struct Declined {  // its receiver leads no more
+struct Declined {  // the reply to Forward from a node that is not the leader
   static constexpr std::string_view type = "declined";
   std::int64_t number = 0;
   static constexpr auto fields = std::tuple(field("number", &Declined::number));
@@ -84,7 +82,7 @@ struct Accept {
 struct Promise {
   static constexpr std::string_view type = "promise";
   Ballot ballot;
-  std::vector<Accept> accepted;  // from the slot that was asked for; chosen ones as `certain`
+  std::vector<Accept> accepted;  // from Prepare::from on; chosen ones have the ballot `certain`
   static constexpr auto fields =
       std::tuple(field("accepted", &Promise::accepted), field("ballot", &Promise::ballot));
 };
@@ -100,7 +98,7 @@ struct Reject {  // the receiver's ballot is too low
   Ballot promised;
   static constexpr auto fields = std::tuple(field("promised", &Reject::promised));
 };
-struct Chosen {  // by the votes of this ballot
+struct Chosen {  // the command proposed for this slot in this ballot is chosen
   static constexpr std::string_view type = "chosen";
   Ballot ballot;
   Slot slot = 0;
@@ -110,20 +108,20 @@ struct Chosen {  // by the votes of this ballot
 struct Heartbeat {
   static constexpr std::string_view type = "heartbeat";
   Ballot ballot;
-  Slot executed = 0;    // the leader's
-  Slot everywhere = 0;  // all have these on their disks: they may be forgotten
+  Slot executed = 0;    // the last slot that the leader has executed
+  Slot everywhere = 0;  // slots up to here are durable on all members, and may be forgotten
   static constexpr auto fields =
       std::tuple(field("ballot", &Heartbeat::ballot), field("everywhere", &Heartbeat::everywhere),
                  field("executed", &Heartbeat::executed));
 };
 struct Progress {  // answers a heartbeat
   static constexpr std::string_view type = "progress";
-  Slot safe = 0;      // on the disk
-  Slot executed = 0;  // the next ones are missing, where the leader has more
+  Slot safe = 0;      // the last executed slot that is durable
+  Slot executed = 0;  // the last executed slot; the leader sends any later ones
   static constexpr auto fields =
       std::tuple(field("executed", &Progress::executed), field("safe", &Progress::safe));
 };
-struct Entries {  // chosen ones, in order
+struct Entries {  // consecutive chosen commands, for a member that lags
   static constexpr std::string_view type = "entries";
   Slot from = 1;
   std::vector<Command> commands;
@@ -134,6 +132,7 @@ struct Entries {  // chosen ones, in order
 using Message = std::variant<Forward, Declined, Prepare, Promise, Accept, Accepted, Reject, Chosen,
                              Heartbeat, Progress, Entries>;
 
+// The log records: a promise, an accepted proposal (Accept) and an executed command.
 struct Promised {
   static constexpr std::string_view type = "promised";
   Ballot ballot;
@@ -148,7 +147,7 @@ struct Executed {
 };
 using Record = std::variant<Promised, Accept, Executed>;
 
-// Where a person gets it wrong.
+// Switches for the bugs that can be planted in the protocol.
 struct Faults {
   bool accepts_below_promise = false;
   bool proposes_own_value = false;
@@ -160,11 +159,12 @@ struct Faults {
   bool repeats_commands = false;
 };
 
-struct Waiting {  // for a record to be safe
+// The reply to send once a record is durable: Promise for `proposer`, or Accepted for `voter`.
+struct Waiting {
   enum class For { nobody, proposer, voter } who = For::nobody;
   Place to = 0;
   Ballot ballot{};
-  Slot slot = 0;  // accepted; or from which a promise is asked for
+  Slot slot = 0;  // the accepted slot, or the first slot that the promise covers
 };
 
 template <typename Machine>
@@ -174,7 +174,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
  public:
   explicit PaxosNode(typename Machine::Config config = {}, typename Machine::Bugs bugs = {})
       : PaxosNode(config, bugs, Machine(config, bugs)) {}
-  // `machine` is what all members begin with.
+  // `machine` is the initial state, which must be the same on all members.
   PaxosNode(typename Machine::Config config, typename Machine::Bugs bugs, Machine machine)
       : Base(!Machine::faults(bugs).forgets_promises),
         config_(config),
@@ -186,7 +186,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
                        promised_.second + 1, executed_);
   }
 
-  // For observers: commands are known from the first that not all members have.
+  // For observers. log() omits the commands that all members are known to have.
   const Machine& machine() const { return machine_; }
   Slot executed() const { return executed_; }
   bool leads() const { return leads_; }
@@ -196,7 +196,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   friend Base;
   static constexpr TimerId election = 1, heartbeat = 2;
   static constexpr std::size_t max_waiting = 1'000, max_sent = 200;
-  static constexpr Ballot certain{largest_field, 0};
+  static constexpr Ballot certain{largest_field, 0};  // outranks every real ballot
 
   // Phase 1 collects promises, and phase 2 votes. The default for both is a majority.
   std::size_t quorum(int phase) const {
@@ -235,7 +235,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     Slot everywhere = progress_.size() < nodes() ? 0 : safe_;
     for (const auto& [place, safe] : progress_) everywhere = std::min(everywhere, safe);
     this->send_to_all(Heartbeat{ballot_, executed_, everywhere});
-    // What nobody has chosen by now was lost on its way, and holds up all behind it.
+    // Resend proposals that are still not chosen. They were probably lost, and block later slots.
     for (Slot slot = executed_ + 1; slot < proposed_long_ago_; ++slot) {
       if (!learned_.contains(slot)) this->send_to_all(accepted_.at(slot));
     }
@@ -267,12 +267,12 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   void handle(Place, const Declined& message) {
     const auto waiting = requests_.find(message.number);
     if (waiting == requests_.end()) return;
-    // A copy of the command may have been taken: this is no promise that nothing happens.
+    // A duplicate of the command may have been proposed, so the error is indefinite.
     this->refuse(waiting->second, ErrorCode::timeout, "the leader has changed");
     requests_.erase(waiting);
   }
 
-  // --- promises ---
+  // --- phase 1 ---
 
   void campaign() {
     await_leader();
@@ -286,7 +286,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     this->add(Promised{ballot_}, {Waiting::For::proposer, this->place(), ballot_, executed_ + 1});
   }
   void handle(Place from, const Prepare& message) {
-    // A member that has made another promise meanwhile has nothing to say to this ballot.
+    // Reject the ballot unless it is higher than every one promised so far.
     const bool is_above =
         message.ballot > promised_ || (faults_.shares_ballots && message.ballot == promised_);
     if (!is_above) return this->send(from, Reject{promised_});
@@ -330,7 +330,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     proposed_long_ago_ = 0;
     this->set_timer(heartbeat, 0);
   }
-  // Another proposer has a higher ballot. Where members reject nothing, nobody tells an old leader.
+  // Adopts another proposer's ballot and steps down. With the bug accepts_below_promise, an old
+  // leader keeps leading.
   void follow(const Ballot& ballot) {
     leads_ = leads_ && (ballot == ballot_ || faults_.accepts_below_promise);
     promised_ = std::max(promised_, ballot);
@@ -340,7 +341,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     if (message.promised > ballot_) leads_ = false;
   }
 
-  // --- commands ---
+  // --- phase 2 ---
 
   void propose(Slot slot, Command command) {
     if (command.time == 0) {
@@ -375,7 +376,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   void on_safe(const Record& record, const Waiting& waiting) {
     if (const auto* executed = std::get_if<Executed>(&record)) safe_ = executed->slot;
     if (waiting.who == Waiting::For::proposer) {
-      // Others hear of a ballot when a restart cannot take it back: it is never used again.
+      // A ballot is announced only once it is durable, so that a restart cannot reuse it.
       const bool is_own = waiting.to == this->place() && waiting.ballot == promised_;
       if (is_own) this->send_to_all(Prepare{waiting.ballot, waiting.slot});
       tell(waiting.to, promise(waiting));
@@ -389,7 +390,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     this->send(to, std::move(message));
   }
 
-  // --- what was chosen ---
+  // --- learning ---
 
   void handle(Place from, const Chosen& message) {
     const auto accepted = accepted_.find(message.slot);
@@ -404,8 +405,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
       if (at->first == executed_ + 1) execute(at->second);
     }
   }
-  // The network repeats messages, so one command can be in two slots. What is so old that nobody
-  // knows any more was done or given up.
+  // Records the command and returns whether it is new. Duplicated messages can put one command in
+  // two slots. A command older than the remembered ones counts as executed or abandoned.
   bool is_first(const Command& command) {
     std::set<std::int64_t>& done = done_[{command.origin, command.life}];
     const bool is_old = done.size() == max_waiting && command.number < *done.begin();
@@ -419,7 +420,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     Value::Map reply;
     const bool is_done = command.body.is_nil() || !is_first(command);
     if (!is_done) reply = machine_.execute(command.body, time_);
-    if (life_ == 0) return;  // it reads its own disk
+    if (life_ == 0) return;  // recovery is replaying the log
     this->add(Executed{executed_, command});
     if (is_done) return;
     const auto waiting = requests_.find(command.number);
@@ -460,7 +461,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   Faults faults_;
   Machine machine_;
   Random rng_{0};
-  std::int64_t life_ = 0;  // 0 while it reads its disk
+  std::int64_t life_ = 0;  // the incarnation id; 0 during recovery
 
   // As an acceptor.
   Ballot promised_{};
@@ -469,18 +470,19 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   Slot executed_ = 0;
   Slot safe_ = 0;
   std::int64_t time_ = 0;
-  std::map<std::pair<Place, std::int64_t>, std::set<std::int64_t>> done_;  // by life of an origin
-  std::map<Slot, Command> learned_;                                        // above a hole
-  std::map<Slot, Command> log_;  // executed and not forgotten
+  // by origin and incarnation
+  std::map<std::pair<Place, std::int64_t>, std::set<std::int64_t>> done_;
+  std::map<Slot, Command> learned_;  // chosen, but after a gap
+  std::map<Slot, Command> log_;      // executed and not forgotten
   // As a proposer.
   bool leads_ = false;
   std::optional<Place> leader_;
   Ballot ballot_{};
-  std::int64_t highest_round_ = 0;  // that others have spoken of
+  std::int64_t highest_round_ = 0;  // the highest round seen in a Reject
   std::set<Place> promises_;
-  std::map<Slot, Accept> found_;
+  std::map<Slot, Accept> found_;  // each slot's highest-ballot proposal among the promises
   Slot next_ = 1;
-  Slot proposed_long_ago_ = 0;  // below this, before the last heartbeat
+  Slot proposed_long_ago_ = 0;  // lower slots were proposed before the last heartbeat
   std::map<Slot, std::multiset<Place>> votes_;
   std::map<Place, Slot> progress_;
   // For its clients.

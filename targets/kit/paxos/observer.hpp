@@ -1,4 +1,4 @@
-// What a Paxos group promises, seen from outside after every step:
+// The invariants of a Paxos group, checked after every step:
 //
 //   one-value      no two members execute different commands in one slot
 //   same-machine   members that have executed the same slots have the same state
@@ -21,7 +21,7 @@ class PaxosObserver : public ClusterObserver {
     const auto* node = static_cast<const PaxosNode<Machine>*>(nodes[stepped]);
     if (node == nullptr) return;
     Slot& seen = seen_[stepped];
-    seen = std::min(seen, node->executed());  // it may have started again
+    seen = std::min(seen, node->executed());  // it may have restarted
     for (auto at = node->log().upper_bound(seen); at != node->log().end(); ++at) {
       const auto [first, is_new] =
           commands_.emplace(at->first, std::pair(field_digest(at->second), stepped));
@@ -57,7 +57,7 @@ class PaxosObserver : public ClusterObserver {
   Findings findings_;
 
  private:
-  std::map<Slot, std::pair<std::uint64_t, std::size_t>> commands_;  // digest, and who came first
+  std::map<Slot, std::pair<std::uint64_t, std::size_t>> commands_;  // digest and first executor
   std::map<std::size_t, Slot> seen_;
 };
 

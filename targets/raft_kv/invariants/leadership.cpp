@@ -3,13 +3,12 @@
 
 namespace faultrig::raft_kv {
 
-// At most one leader a term (Raft paper, Figure 3), at most one vote of a node in a term in all its
-// lives (section 5.2), and what a node promised is still there when it starts again (section 5.1,
-// Figure 2).
+// Checks Election Safety (Raft paper, Figure 3), that a node votes at most once per term, even
+// across restarts (section 5.2), and that a restart keeps the persistent state (section 5.1, Figure
+// 2).
 //
-// A disk that loses or spoils bytes which it had acknowledged breaks the last one too: then it is
-// the disk that was wrong. Cost: O(log n) for a change of role or promise.
-
+// A disk that loses or corrupts synced data also violates the last, through no fault of the node.
+// Cost: O(log n) for a change of role, term or vote.
 void Invariants::check_elections(const Step& step) {
   const Seen& before = step.before;
   if (step.is_start && before.lives > 0) check_promises(step);
@@ -76,14 +75,7 @@ void Invariants::check_promises(const Step& step) {
          step.before.durable);
 }
 
-// Who belongs to the cluster: a leader changes that only when the last change and an entry of its
-// own term are committed (dissertation, section 4.1, and the correction of 2015), and every node
-// goes by the newest members that its log and its snapshot name.
-//
-// A node that joins has the name of one that left, and is another one: what that promised is
-// forgotten here as well. Cost: nothing while nobody changes the members; else linear in a log that
-// was cut.
-
+// A node that joins reuses the name of one that left, but is not bound by that node's votes or log.
 void Invariants::forget(std::size_t place) {
   const int lives = seen_[place].lives;
   seen_[place] = Seen();
@@ -91,6 +83,10 @@ void Invariants::forget(std::size_t place) {
   std::erase_if(votes_, [&](const auto& vote) { return vote.first.first == place; });
 }
 
+// Checks that a leader changes the membership only after the previous change and an entry of its
+// own term are committed (dissertation, section 4.1, and the correction of 2015), and that every
+// node uses the latest configuration in its log or snapshot. Cost: nothing without membership
+// changes; otherwise a truncation is linear in the log.
 void Invariants::check_members(const Step& step, const LogChange& change) {
   const Log& log = step.node.log();
   bool names_members = false;

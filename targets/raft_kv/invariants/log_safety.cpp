@@ -3,17 +3,6 @@
 
 namespace faultrig::raft_kv {
 
-// Logs that agree at an entry agree below it (Raft paper, Figure 3), a leader only appends to its
-// log (Figure 3), and a follower cuts off only what contradicts its leader (Figure 2, AppendEntries
-// rule 3).
-//
-// Log matching by induction instead of by comparing all pairs of logs: a table says what every
-// entry, named by index and term, was when it was first seen, its command and the term of the entry
-// before it. If all that is ever appended anywhere agrees with the table, two logs with an equal
-// entry have equal entries before it, and so on down. It also sees logs that are gone by now. Cost:
-// O(1) an appended entry, for which a log is compared with its copy from the end to the first entry
-// that is as it was; memory linear in the entries of the run.
-
 Invariants::LogChange Invariants::change_between(const Log& before, const Log& now) {
   const Index bottom = now.base_index();
   // A compaction ends within the log as it was, at an entry of the term that the base has now. (An
@@ -35,6 +24,14 @@ void Invariants::follow(Log& before, const Log& now, const LogChange& change) {
   while (before.last_index() < now.last_index()) before.append(now.at(before.last_index() + 1));
 }
 
+// Checks Log Matching and Leader Append-Only (Raft paper, Figure 3), and that a follower deletes
+// only entries that conflict with its leader's (Figure 2, AppendEntries rule 3).
+//
+// Log Matching is checked by induction, not by comparing all pairs of logs. A table records, for
+// each index and term, the entry's command and its predecessor's term. If every appended entry
+// agrees with the table, two logs that share an entry share all earlier ones. This also covers logs
+// that no longer exist. Cost: O(1) per appended entry, since a log is compared with its copy only
+// from the end back to the first unchanged entry. Memory is linear in the run's entries.
 void Invariants::check_log(const Step& step, const LogChange& change) {
   for (Index index = change.kept + 1; index <= step.node.log().last_index(); ++index) {
     check_appended(step.node, index);
@@ -73,14 +70,12 @@ void Invariants::check_cut(const Step& step, const LogChange& change) {
          node.name(), change.kept + 1, step.before.log.last_index());
 }
 
-// What is committed stays committed: leader completeness, state-machine safety (Raft paper, Figure
-// 3), commits only by counting replicas of an entry of the own term that a majority has (section
-// 5.4.2), a leader first and its followers after it, and in one life never backwards.
+// Checks Leader Completeness and State Machine Safety (Raft paper, Figure 3). A leader may count
+// replicas only for an entry of its own term, and needs a majority (section 5.4.2). It commits
+// before its followers do, and a commit index decreases only at a restart.
 //
-// Leader completeness by induction: by log matching a leader that has the last committed entry has
-// all before it, so only that one is looked for. Cost: O(1) a step without commits, O(nodes) and
-// O(new commits) for one with.
-
+// By Log Matching, a leader that has the last committed entry has all earlier ones, so only that
+// entry is looked up. Cost: O(1) for a step without commits, otherwise O(nodes) and O(new commits).
 void Invariants::check_commits(const Step& step) {
   const Index before = step.before.commit;
   const Index now = step.node.commit_index();
@@ -218,15 +213,10 @@ std::string Invariants::who_committed(const RaftNode& node, const Entry* entry, 
   return "a follower committed it, its leader is gone";
 }
 
-// Nodes that have applied equally much are in the same state (state-machine safety seen from the
-// other side), and nobody applies what is not committed.
-//
-// The committed entries are replayed here as they become known, and the digests of the state after
-// each are kept; every node's state is compared with the one at its applied index, so that a state
-// restored wrongly from a snapshot or a disk shows at once, and one that all nodes agree on too.
-// Cost: O(1) a step that applied something, one apply a committed entry; 24 bytes a committed
-// entry.
-
+// Applies newly committed entries to a reference state machine, and keeps its digests after each.
+// check_state compares every node with the digests at its applied index, and checks that only
+// committed entries are applied. A wrongly restored state thus shows at once, even if all nodes
+// agree on it. Cost: one apply and 24 bytes per committed entry, and O(1) per comparison.
 void Invariants::replay_commits() {
   while (std::ssize(states_) <= committed()) {
     const Index index = std::ssize(states_);
