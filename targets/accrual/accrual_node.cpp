@@ -54,18 +54,6 @@ constexpr TimerId beat = 1;
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<AccrualNode>("accrual", config_options(), bugs_named);
-  expect_order<Config>(target, config_options(),
-                       {"beat_ms", &Config::beat_ms, "outage_ms", &Config::outage_ms,
-                        "every gap would be an outage, and phi needs gaps to learn from "
-                        "(Hayashibara et al., 2004)"});
-  return target;
-}
-
 std::int64_t AccrualNode::milliseconds() const {
   const NodeTime time = bugs_.has(Bug::phi_wall_clock) ? wall() : now();
   return std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
@@ -116,6 +104,18 @@ void AccrualNode::on_request(const Message& request) {
                                 {"suspect", peer.was_suspected}}));
   }
   answer(request, {{"type", "suspects_ok"}, {"life", life_}, {"nodes", Value(std::move(nodes))}});
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<AccrualNode>("accrual", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"beat_ms", &Config::beat_ms, "outage_ms", &Config::outage_ms,
+                        "every gap would be an outage, and phi needs gaps to learn from "
+                        "(Hayashibara et al., 2004)"});
+  return target;
 }
 
 }  // namespace faultrig::accrual

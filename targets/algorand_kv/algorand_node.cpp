@@ -137,26 +137,6 @@ constexpr std::int64_t few_coins = 2;
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<AlgorandNode>("algorand_kv", config_options(), bugs_named);
-  target.check = [](const NodeSettings& settings, const Surroundings& around) {
-    const Config config = config_from(settings, config_options(), "algorand_kv");
-    std::set<std::int64_t> liars = {config.silent, config.equivocates, config.boasts};
-    liars.erase(0);
-    if (5 * liars.size() > around.nodes) {
-      throw UsageError(fmt::format("{} of {} nodes are to lie", liars.size(), around.nodes),
-                       fmt::format("committees of this size are safe while liars have a fifth of "
-                                   "the coins at most (Gilad et al., 2017): --nodes {}",
-                                   5 * liars.size()));
-    }
-    check_byzantine_nodes(liars, around.nodes, "`silent`, `equivocates` and `boasts`");
-  };
-  return target;
-}
-
 std::string AlgorandNode::describe() const {
   return fmt::format("height {}, period {}", ledger_.height(), open_.period.number);
 }
@@ -394,6 +374,26 @@ void AlgorandNode::handle(Place, const Decisions& decisions) {
     if (is_next && is_true(quorum) && is_quorum(quorum)) keep(Decisions{{quorum}});
   }
   go_on();
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<AlgorandNode>("algorand_kv", config_options(), bugs_named);
+  target.check = [](const NodeSettings& settings, const Surroundings& around) {
+    const Config config = config_from(settings, config_options(), "algorand_kv");
+    std::set<std::int64_t> liars = {config.silent, config.equivocates, config.boasts};
+    liars.erase(0);
+    if (5 * liars.size() > around.nodes) {
+      throw UsageError(fmt::format("{} of {} nodes are to lie", liars.size(), around.nodes),
+                       fmt::format("committees of this size are safe while liars have a fifth of "
+                                   "the coins at most (Gilad et al., 2017): --nodes {}",
+                                   5 * liars.size()));
+    }
+    check_byzantine_nodes(liars, around.nodes, "`silent`, `equivocates` and `boasts`");
+  };
+  return target;
 }
 
 }  // namespace faultrig::algorand_kv

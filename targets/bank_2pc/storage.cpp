@@ -1,6 +1,6 @@
 // The records of a ledger as bytes: the number of the kind, then the parts of the record. Numbers
 // are in base 128 with the lowest digits first.
-#include "targets/bank_2pc/messages.hpp"
+#include "targets/bank_2pc/ledger.hpp"
 #include "targets/kit/fields.hpp"
 #include "targets/kit/value_bytes.hpp"
 

@@ -62,12 +62,6 @@ constexpr std::int64_t hopeless = 3;  // blocks behind, at which an attacker beg
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<BlockNode>("blocks", config_options(), bugs_named);
-}
-
 std::string BlockNode::describe() const {
   return fmt::format("height {}, final up to {}", chain_.height(chain_.head()),
                      chain_.final_checkpoint().height);
@@ -235,6 +229,12 @@ void BlockNode::handle(Place from, const Vote& vote) {
   if (const auto missing = chain_.missing_behind(vote.target.block); missing && from != place()) {
     send(from, Want{*missing});
   }
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<BlockNode>("blocks", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::blocks

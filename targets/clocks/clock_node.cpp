@@ -140,12 +140,6 @@ void ClockNode::handle(Place, const TimeAnswer& told) {
   true_time_.learn(bugs_.has(Bug::truetime_no_round_trip) ? own : told.asked, own, told.time);
 }
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<ClockNode>("clocks", config_options(), bugs_named);
-}
-
 std::string ClockNode::describe() const {
   return fmt::format("lamport {}, time {}.{}", last_.lamport, last_.time, last_.count);
 }
@@ -266,6 +260,12 @@ void ClockNode::answer_client(std::int64_t number) {
     answer(*client,
            {{"type", "stamp_ok"}, {"stamps", field_value(chain)}, {"wall", milliseconds()}});
   }
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<ClockNode>("clocks", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::clocks

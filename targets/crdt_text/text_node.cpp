@@ -61,12 +61,6 @@ constexpr std::size_t max_sent = 200;
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<TextNode>("crdt_text", config_options(), bugs_named);
-}
-
 void TextNode::on_start(const Start& start) {
   places_.resize(static_cast<std::size_t>(cluster_size()));
   replay(start);
@@ -151,6 +145,12 @@ void TextNode::handle(Place from, const Have& have) {
   Edits news;
   for (const std::size_t index : missed) news.edits.push_back(history_[index]);
   if (!missed.empty()) post(from, std::move(news));
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<TextNode>("crdt_text", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::crdt_text

@@ -95,17 +95,6 @@ constexpr TimerId tick = 1;
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<ElectionNode>("elections", config_options(), bugs_named);
-  expect_order<Config>(target, config_options(),
-                       {"beat_ms", &Config::beat_ms, "dead_ms", &Config::dead_ms,
-                        "a leader that is there would count as dead"});
-  return target;
-}
-
 std::string ElectionNode::describe() const {
   return leader_ == nobody ? "no leader" : fmt::format("follows n{}", leader_ + 1);
 }
@@ -229,6 +218,17 @@ void ElectionNode::handle(Place from, const Round& received) {
   }
   if (round.leader != nobody) follow(round.leader);
   pass_on(std::move(round), 1);
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<ElectionNode>("elections", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"beat_ms", &Config::beat_ms, "dead_ms", &Config::dead_ms,
+                        "a leader that is there would count as dead"});
+  return target;
 }
 
 }  // namespace faultrig::elections

@@ -127,26 +127,6 @@ Placement place_keys(const Config& shape, const std::vector<Server>& servers, Bu
   return placement;
 }
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target = simulated_target_of<RingNode>("hash_ring", config_options(), bugs_named);
-  expect_order<Config>(target, config_options(),
-                       {"beat_ms", &Config::beat_ms, "dead_ms", &Config::dead_ms,
-                        "a node that is there would count as dead"});
-  target.check = [check_order = target.check](const NodeSettings& settings,
-                                              const Surroundings& around) {
-    check_order(settings, around);
-    check_room(config_from(settings, config_options(), "hash_ring"));
-  };
-  // A node that is started by hand would look for room for ever.
-  target.make_node = [make = target.make_node](const NodeSettings& settings) {
-    check_room(config_from(settings, config_options(), "hash_ring"));
-    return make(settings);
-  };
-  return target;
-}
-
 void RingNode::on_start(const Start& start) {
   life_ = recover(start, [](const NoRecord&) {}).next();
   set_timer(beat, config_.beat_ms);
@@ -177,6 +157,26 @@ void RingNode::on_request(const Message& request) {
                {"spares", field_value(placement.spares)}};
   }
   answer(request, answer_);
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target = simulated_target_of<RingNode>("hash_ring", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"beat_ms", &Config::beat_ms, "dead_ms", &Config::dead_ms,
+                        "a node that is there would count as dead"});
+  target.check = [check_order = target.check](const NodeSettings& settings,
+                                              const Surroundings& around) {
+    check_order(settings, around);
+    check_room(config_from(settings, config_options(), "hash_ring"));
+  };
+  // A node that is started by hand would look for room for ever.
+  target.make_node = [make = target.make_node](const NodeSettings& settings) {
+    check_room(config_from(settings, config_options(), "hash_ring"));
+    return make(settings);
+  };
+  return target;
 }
 
 }  // namespace faultrig::hash_ring

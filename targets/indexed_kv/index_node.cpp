@@ -95,12 +95,6 @@ bool is_search(const Value& body) {
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<IndexNode>("indexed_kv", config_options(), bugs_named);
-}
-
 void IndexNode::on_start(const Start& start) {
   Random rng = replay(start);
   clients_.begin(rng);
@@ -204,5 +198,11 @@ void IndexNode::handle(Place from, const Entry& entry) {
 }
 
 void IndexNode::apply(const Entry& entry) { index_[entry.row.value][entry.row.key] = entry; }
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<IndexNode>("indexed_kv", config_options(), bugs_named);
+}
 
 }  // namespace faultrig::indexed_kv

@@ -6,7 +6,7 @@
 //    private:
 //     friend ClusterNode;
 //     void on_start(const Start& start);           // recover(start, take) reads the log
-//     void on_request(const Message& request);     // of a client
+//     void on_request(const Message& request);     // from a client
 //     void on_timer(TimerId timer);
 //     void on_safe(Record record, Context waiting);  // what was add()ed, in order
 //     void handle(Place from, const Ping& ping);   // one for each struct of PeerMessage

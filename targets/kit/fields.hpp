@@ -2,7 +2,7 @@
 // its JSON in a live run, the validation of input, and its digest in a simulated run:
 //
 //   struct Ack {
-//     static constexpr std::string_view type = "ack";  // messages have one, parts of them none
+//     static constexpr std::string_view type = "ack";  // messages have one; nested structs do not
 //     std::int64_t number = 0;
 //     static constexpr auto fields = std::tuple(field("number", &Ack::number));
 //   };

@@ -5,8 +5,8 @@
 //   void apply(const Promised& record);   // one for each struct of Record: changes the state
 //
 //   replay(start);                        // in on_start: applies what the disk has
-//   keep(Promised{ballot});               // applies it now, and writes it down
-//   post(from, Promise{ballot});          // leaves when all that was kept so far is safe
+//   keep(Promised{ballot});               // applies it now, and logs it
+//   post(from, Promise{ballot});          // sent once all records so far are durable
 //
 // Messages, answers and trace lines leave in the order in which they were given. A message to the
 // node itself is handled after the handler that posted it has returned. Cost: a message may wait

@@ -66,13 +66,6 @@ Value::Map refused(std::string why) {
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<paxos::PaxosNode<Locks>, paxos::PaxosObserver<Locks>>(
-      "lock_service", config_options(), bugs_named);
-}
-
 paxos::Faults Locks::faults(Bugs bugs) {
   paxos::Faults faults;
   faults.learns_from_one = bugs.has(Bug::lock_async_failover);
@@ -144,6 +137,13 @@ Value::Map Locks::release(const Value& key, std::int64_t token) {
   lock.holder = 0;
   if (bugs_.has(Bug::lock_release_lowers_fence)) guarded[key].seen = 0;
   return {{"type", "release_ok"}};
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<paxos::PaxosNode<Locks>, paxos::PaxosObserver<Locks>>(
+      "lock_service", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::lock_service

@@ -109,19 +109,6 @@ class MemberNode final : public ClusterNode<MemberNode, PeerMessage, NoRecord, b
 
 namespace {
 
-// --- simulation, with the invariant that indirect probes precede every suspicion ---
-
-class ProbeWatch final : public StepWatch {
- public:
-  void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
-    const auto* node = static_cast<const MemberNode*>(nodes[stepped]);
-    if (node == nullptr || !node->rashly_suspected()) return;
-    findings_.report("second-opinion",
-                     fmt::format("n{} suspects n{} and has asked nobody else to reach it",
-                                 stepped + 1, *node->rashly_suspected() + 1));
-  }
-};
-
 constexpr TimerId period = 1, timeout = 2;
 constexpr std::size_t helpers = 2;
 constexpr std::size_t max_errands = 100;
@@ -130,15 +117,6 @@ constexpr std::int64_t alive = 0, suspect = 1, dead = 2;
 std::size_t index(Place place) { return static_cast<std::size_t>(place); }
 
 }  // namespace
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<MemberNode, ProbeWatch>("membership", config_options(), bugs_named);
-  expect_order<Config>(target, config_options(),
-                       {"answer_ms", &Config::answer_ms, "period_ms", &Config::period_ms,
-                        "others are asked before the next ping"});
-  return target;
-}
 
 std::string MemberNode::describe() const {
   const auto count =
@@ -275,6 +253,32 @@ void MemberNode::hear_of_itself(const News& said) {
   if (!is_wrong || bugs_.has(Bug::swim_no_refute)) return;
   if (bugs_.has(Bug::swim_ignores_old_life) && said.incarnation != own.incarnation) return;
   own.incarnation = said.incarnation + 1;
+}
+
+// --- simulation, with the invariant that indirect probes precede every suspicion ---
+
+namespace {
+
+class ProbeWatch final : public StepWatch {
+ public:
+  void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
+    const auto* node = static_cast<const MemberNode*>(nodes[stepped]);
+    if (node == nullptr || !node->rashly_suspected()) return;
+    findings_.report("second-opinion",
+                     fmt::format("n{} suspects n{} and has asked nobody else to reach it",
+                                 stepped + 1, *node->rashly_suspected() + 1));
+  }
+};
+
+}  // namespace
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<MemberNode, ProbeWatch>("membership", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"answer_ms", &Config::answer_ms, "period_ms", &Config::period_ms,
+                        "others are asked before the next ping"});
+  return target;
 }
 
 }  // namespace faultrig::membership

@@ -59,13 +59,6 @@ bool are_offsets(const Value* value) {
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<paxos::PaxosNode<Queues>, paxos::PaxosObserver<Queues>>(
-      "message_queue", config_options(), bugs_named);
-}
-
 Queues::Queues(const Config& config, Bugs bugs)
     : partitions(static_cast<std::size_t>(config.partitions)),
       bugs_(bugs),
@@ -161,6 +154,13 @@ Value::Map Queues::dequeue(std::int64_t milliseconds) {
     return {{"type", "dequeue_ok"}, {"value", partition.messages[next]}};
   }
   return {{"type", "dequeue_ok"}, {"value", Value()}};
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<paxos::PaxosNode<Queues>, paxos::PaxosObserver<Queues>>(
+      "message_queue", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::message_queue

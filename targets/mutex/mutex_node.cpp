@@ -185,88 +185,6 @@ constexpr std::int64_t max_nodes = 128;  // stamps of two nodes may be equal, to
 
 }  // namespace
 
-// --- Lamport's algorithm ---
-
-void MutexNode::tell_standing(const Value& key, std::optional<Place> to) {
-  const auto lock = locks_.find(key);
-  const Standing standing{key, ++clock_, lock == locks_.end() ? 0 : lock->second.stamp};
-  add(Ticked{clock_}, {standing, to, {}});
-}
-
-void MutexNode::handle(Place from, const Standing& standing) {
-  see(standing.clock);
-  Standing& known = queues_[standing.key][from];
-  if (standing.clock > known.clock) known = standing;
-  if (bugs_.has(Bug::lamport_mutex_needs_fifo)) known.stamp = standing.stamp;
-  const auto lock = locks_.find(standing.key);
-  if (lock == locks_.end() || lock->second.owner || lock->second.stamp == 0) return;
-  enter_if_granted(standing.key, lock->second);
-}
-
-// Those who are known not to come first count as having agreed.
-void MutexNode::look_at_queue(const Value& key, Lock& lock) {
-  lock.granted.clear();
-  for (Place other = 0; other < cluster_size(); ++other) {
-    const Standing& known = queues_[key][other];
-    const bool has_answered = known.clock > lock.stamp || bugs_.has(Bug::lamport_mutex_no_ack_wait);
-    const bool wins_tie = place() < other || bugs_.has(Bug::lamport_mutex_no_tiebreak);
-    const bool is_later =
-        known.stamp == 0 || known.stamp > lock.stamp || (known.stamp == lock.stamp && wins_tie);
-    if (other != place() && has_answered && is_later) lock.granted.insert(other);
-  }
-}
-
-// --- the token algorithm ---
-
-// Somebody has asked for it.
-void MutexNode::serve_with_token(const Value& key, Lock& lock) {
-  if (has_token(key)) return pass_token(key, lock);
-  // It may have been lost on its way from here.
-  const Token& last = tokens_[key];
-  if (last.hops > 0) add(Ticked{clock_}, {last, last.at, {}});
-}
-
-void MutexNode::pass_token(const Value& key, Lock& lock) {
-  if (!has_token(key) || lock.owner || lock.deferred.empty()) return;
-  auto next = lock.deferred.upper_bound(place());
-  if (next == lock.deferred.end() || bugs_.has(Bug::token_lowest_first))
-    next = lock.deferred.begin();
-  const Token token = tokens_[key] = {key, tokens_[key].hops + 1, next->first, clock_};
-  lock.deferred.erase(next);
-  const bool is_written = !bugs_.has(Bug::token_pass_forgotten);
-  add(is_written ? Record(token) : Record(Ticked{clock_}), {token, token.at, {}});
-}
-
-void MutexNode::handle(Place, const Token& token) {
-  const bool is_new = token.hops > tokens_[token.key].hops ||
-                      (!has_token(token.key) && bugs_.has(Bug::token_old_copy_counts));
-  if (token.at != place() || !is_new) return;
-  tokens_[token.key] = token;
-  see(token.clock);
-  add(token);
-  Lock& lock = locks_[token.key];
-  if (!lock.owner) enter_if_granted(token.key, lock);
-  pass_token(token.key, lock);
-}
-
-// A client has waited in vain.
-void MutexNode::miss_token(const Value& key) {
-  if (bugs_.has(Bug::token_duplicated)) tokens_[key].at = place();
-}
-
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target = simulated_target_of<MutexNode>("mutex", config_options(), bugs_named);
-  target.check = [](const NodeSettings& settings, const Surroundings&) {
-    const Config config = config_from(settings, config_options(), "mutex");
-    if (config.lamport == 0 || config.token == 0) return;
-    throw UsageError("`lamport` and `token` are both set",
-                     "choose one: a lock is had by the order of all requests, or by its token");
-  };
-  return target;
-}
-
 std::string MutexNode::describe() const {
   const auto held = std::ranges::count_if(
       locks_, [](const auto& entry) { return entry.second.owner.has_value(); });
@@ -468,6 +386,88 @@ void MutexNode::on_timer(TimerId) {
   std::erase_if(releases_, [&](const auto& entry) {
     return now() - entry.second.client.since > 10 * timeout;
   });
+}
+
+// --- Lamport's algorithm ---
+
+void MutexNode::tell_standing(const Value& key, std::optional<Place> to) {
+  const auto lock = locks_.find(key);
+  const Standing standing{key, ++clock_, lock == locks_.end() ? 0 : lock->second.stamp};
+  add(Ticked{clock_}, {standing, to, {}});
+}
+
+void MutexNode::handle(Place from, const Standing& standing) {
+  see(standing.clock);
+  Standing& known = queues_[standing.key][from];
+  if (standing.clock > known.clock) known = standing;
+  if (bugs_.has(Bug::lamport_mutex_needs_fifo)) known.stamp = standing.stamp;
+  const auto lock = locks_.find(standing.key);
+  if (lock == locks_.end() || lock->second.owner || lock->second.stamp == 0) return;
+  enter_if_granted(standing.key, lock->second);
+}
+
+// Those who are known not to come first count as having agreed.
+void MutexNode::look_at_queue(const Value& key, Lock& lock) {
+  lock.granted.clear();
+  for (Place other = 0; other < cluster_size(); ++other) {
+    const Standing& known = queues_[key][other];
+    const bool has_answered = known.clock > lock.stamp || bugs_.has(Bug::lamport_mutex_no_ack_wait);
+    const bool wins_tie = place() < other || bugs_.has(Bug::lamport_mutex_no_tiebreak);
+    const bool is_later =
+        known.stamp == 0 || known.stamp > lock.stamp || (known.stamp == lock.stamp && wins_tie);
+    if (other != place() && has_answered && is_later) lock.granted.insert(other);
+  }
+}
+
+// --- the token algorithm ---
+
+// Somebody has asked for it.
+void MutexNode::serve_with_token(const Value& key, Lock& lock) {
+  if (has_token(key)) return pass_token(key, lock);
+  // It may have been lost on its way from here.
+  const Token& last = tokens_[key];
+  if (last.hops > 0) add(Ticked{clock_}, {last, last.at, {}});
+}
+
+void MutexNode::pass_token(const Value& key, Lock& lock) {
+  if (!has_token(key) || lock.owner || lock.deferred.empty()) return;
+  auto next = lock.deferred.upper_bound(place());
+  if (next == lock.deferred.end() || bugs_.has(Bug::token_lowest_first))
+    next = lock.deferred.begin();
+  const Token token = tokens_[key] = {key, tokens_[key].hops + 1, next->first, clock_};
+  lock.deferred.erase(next);
+  const bool is_written = !bugs_.has(Bug::token_pass_forgotten);
+  add(is_written ? Record(token) : Record(Ticked{clock_}), {token, token.at, {}});
+}
+
+void MutexNode::handle(Place, const Token& token) {
+  const bool is_new = token.hops > tokens_[token.key].hops ||
+                      (!has_token(token.key) && bugs_.has(Bug::token_old_copy_counts));
+  if (token.at != place() || !is_new) return;
+  tokens_[token.key] = token;
+  see(token.clock);
+  add(token);
+  Lock& lock = locks_[token.key];
+  if (!lock.owner) enter_if_granted(token.key, lock);
+  pass_token(token.key, lock);
+}
+
+// A client has waited in vain.
+void MutexNode::miss_token(const Value& key) {
+  if (bugs_.has(Bug::token_duplicated)) tokens_[key].at = place();
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target = simulated_target_of<MutexNode>("mutex", config_options(), bugs_named);
+  target.check = [](const NodeSettings& settings, const Surroundings&) {
+    const Config config = config_from(settings, config_options(), "mutex");
+    if (config.lamport == 0 || config.token == 0) return;
+    throw UsageError("`lamport` and `token` are both set",
+                     "choose one: a lock is had by the order of all requests, or by its token");
+  };
+  return target;
 }
 
 }  // namespace faultrig::mutex

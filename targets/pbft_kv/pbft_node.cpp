@@ -144,201 +144,10 @@ namespace {
 
 constexpr Slot max_entries = 200;  // in one message
 
-// --- simulation, with the invariant that correct replicas execute the same requests ---
-
-class HonestWatch final : public StepWatch {
- public:
-  void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
-    const auto* node = static_cast<const PbftNode*>(nodes[stepped]);
-    if (node == nullptr || node->lies()) return;
-    std::size_t& seen = seen_[stepped];
-    seen = std::min(seen, node->entries().size());  // it may have started again
-    for (; seen < node->entries().size(); ++seen) {
-      const Digest digest = digest_of(node->entries()[seen].request);
-      if (seen == first_.size()) first_.emplace_back(digest, stepped);
-      if (first_[seen].first == digest) continue;
-      findings_.report("one-request",
-                       fmt::format("n{} and n{} have executed different requests in slot {}",
-                                   first_[seen].second + 1, stepped + 1, seen + 1));
-    }
-  }
-
- private:
-  std::vector<std::pair<Digest, std::size_t>> first_;  // of each slot, and who came first
-  std::map<std::size_t, std::size_t> seen_;
-};
-
 constexpr TimerId tick = 1;
 constexpr NodeTime client_timeout = std::chrono::seconds(5);
 
 }  // namespace
-
-// --- Byzantine behavior; the part that stands in for the client library stays correct ---
-
-void PbftNode::say(const PeerMessage& message) {
-  if (is(config_.silent)) return;
-  if (is(config_.equivocates)) return equivocate(message);
-  send_to_all(message);
-}
-
-// In the first view one node hears everything, so it commits what others have only prepared, and
-// another one hears of another request for the slot. A new view is told of nothing, and helped to
-// put something else there. Votes come twice.
-void PbftNode::equivocate(const PeerMessage& message) {
-  const Place favoured = place() == 0 ? 1 : 0;
-  const Place deceived = cluster_size() - (place() == cluster_size() - 1 ? 2 : 1);
-  if (const auto* vote_said = std::get_if<Vote>(&message)) {
-    if (vote_said->is_commit && view_ == 0) return send(favoured, message);
-  }
-  const auto* truth = std::get_if<Propose>(&message);
-  if (truth == nullptr) return send_to_all(message);
-
-  Request other;
-  for (const auto& [number, pending] : pending_) {
-    if (number != truth->request.number) other = pending.request;
-  }
-  for (Place peer = 0; peer < cluster_size(); ++peer) {
-    const bool is_deceived = view_ == 0 ? peer == deceived : peer != favoured;
-    if (!is_deceived && peer != place()) send(peer, *truth);
-    if (!is_deceived || peer == place()) continue;
-    send(peer, Propose{view_, truth->slot, other, vote(false, truth->slot, other).seal});
-    for (const bool is_commit : {false, false, true, true}) {
-      send(peer, vote(is_commit, truth->slot, other));
-    }
-  }
-}
-
-void PbftNode::answer_falsely(const Request& request) {
-  const std::string type = request.body.string_or("type", "");
-  Value::Map answer = {{"type", type + "_ok"}};
-  if (type == "read") answer.emplace_back("value", -1);
-  tell(request.origin, HandedBack{request.number, Value(std::move(answer))});
-}
-
-// --- view changes and catching up ---
-
-void PbftNode::handle(Place from, const Status& status) {
-  if (is(config_.equivocates)) return;  // it helps nobody
-  // What was executed just now is on its way to the other node as well.
-  if (status.executed < executed_long_ago_) {
-    const auto first = entries_.begin() + status.executed;
-    const Slot count = std::min(max_entries, executed() - status.executed);
-    tell(from, Entries{std::vector<Certified>(first, first + count)});
-  }
-  if (status.view < view_ && !is_changing_ && new_view_) tell(from, *new_view_);
-}
-
-std::size_t PbftNode::wanting(std::int64_t view) const {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      changes_, [&](const auto& entry) { return entry.second.view >= view; }));
-}
-
-void PbftNode::look_at_primary() {
-  // Each view gets twice the time of the one before.
-  const NodeTime timeout =
-      std::chrono::milliseconds(config_.view_ms << std::min<std::int64_t>(changes_in_a_row_, 5));
-  if (!is_changing_) {
-    const bool is_late = std::ranges::any_of(pending_, [&](const auto& entry) {
-      return now() - std::max(entry.second.since, since_) > timeout;
-    });
-    if (is_late) start_change(view_ + 1);
-    return;
-  }
-  const auto own = changes_.find(place());
-  if (own != changes_.end()) say(own->second);
-  // Alone it gets nowhere, and would run away from the others.
-  if (wanting(view_) < quorum()) {
-    since_ = now();
-  } else if (now() - since_ > timeout) {
-    start_change(view_ + 1);
-  }
-}
-
-void PbftNode::leave_view(std::int64_t view) {
-  view_ = view;
-  is_changing_ = true;
-  since_ = now();
-  new_view_.reset();
-  flights_.clear();
-  proposed_.clear();
-}
-
-void PbftNode::start_change(std::int64_t view) {
-  leave_view(view);
-  ++changes_in_a_row_;
-  Change change{view_, place(), {}, {}, 0};
-  if (!is(config_.equivocates)) {
-    if (!entries_.empty()) change.last = entries_.back();
-    for (const auto& [slot, prepared] : prepared_) change.prepared.push_back(prepared);
-  }
-  add(Entered{view_}, sealed_change(std::move(change)));
-}
-
-void PbftNode::handle(Place from, const Change& change) {
-  const auto known = changes_.find(from);
-  const bool is_old = known != changes_.end() && known->second.view > change.view;
-  if (from != change.node || is_old || !is_sound(change, quorum())) return;
-  changes_[from] = change;
-  // One of f + 1 who want to go on is honest.
-  if (wanting(view_ + 1) > liars()) {
-    std::int64_t next = change.view;
-    for (const auto& [node, one] : changes_) {
-      if (one.view > view_) next = std::min(next, one.view);
-    }
-    if (next > view_) return start_change(next);
-  }
-  if (!is_changing_ || new_view_ || safe_view_ != view_ || primary() != place()) return;
-  NewView view{view_, {}};
-  for (const auto& [node, one] : changes_) {
-    if (one.view == view_) view.changes.push_back(one);
-  }
-  if (view.changes.size() >= quorum()) tell_all(view);
-}
-
-void PbftNode::handle(Place, const NewView& view) {
-  if (view.view < view_ || (view.view == view_ && !is_changing_)) return;
-  if (view.view == 0 || !is_sound(view, quorum())) return;
-  if (view.view > view_) {
-    leave_view(view.view);
-    add(Entered{view_});
-  }
-  new_view_ = view;
-  begin_if_ready();
-}
-
-// A vote must not be forgotten, so the view is on the disk before the first one.
-void PbftNode::begin_if_ready() {
-  if (is_changing_ && safe_view_ == view_ && (view_ == 0 || new_view_)) begin_view();
-}
-
-void PbftNode::begin_view() {
-  is_changing_ = false;
-  since_ = now();
-  trace("pbft.view", {{"view", view_}});
-  Beginning beginning = new_view_ ? beginning_of(new_view_->changes) : Beginning{};
-  if (bugs_.has(Bug::pbft_viewchange_drops_prepared)) beginning.requests.clear();
-  base_ = beginning.base;
-  bound_.clear();
-  for (const auto& [slot, request] : beginning.requests) bound_[slot] = digest_of(request);
-  next_ = std::max(executed(), bound_.empty() ? base_ : bound_.rbegin()->first) + 1;
-  if (primary() != place()) return;
-  for (const auto& [slot, request] : beginning.requests) {
-    proposed_.insert(request.number);
-    propose(slot, request);
-  }
-  propose_pending();
-}
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<PbftNode, HonestWatch>("pbft_kv", config_options(), bugs_named);
-  target.check = [](const NodeSettings& settings, const Surroundings& around) {
-    const Config config = config_from(settings, config_options(), "pbft_kv");
-    check_byzantine_nodes({config.silent, config.equivocates, config.forges}, around.nodes,
-                          "`silent`, `equivocates` and `forges`");
-  };
-  return target;
-}
 
 std::string PbftNode::describe() const {
   return fmt::format("{} view {}, {} executed, {} requests wait",
@@ -555,6 +364,201 @@ void PbftNode::repeat_what_is_late() {
     if (client.since < late) send_to_all(client.request);
     return now() - client.since > client_timeout;
   });
+}
+
+// --- Byzantine behavior; the part that stands in for the client library stays correct ---
+
+void PbftNode::say(const PeerMessage& message) {
+  if (is(config_.silent)) return;
+  if (is(config_.equivocates)) return equivocate(message);
+  send_to_all(message);
+}
+
+// In the first view one node hears everything, so it commits what others have only prepared, and
+// another one hears of another request for the slot. A new view is told of nothing, and helped to
+// put something else there. Votes come twice.
+void PbftNode::equivocate(const PeerMessage& message) {
+  const Place favoured = place() == 0 ? 1 : 0;
+  const Place deceived = cluster_size() - (place() == cluster_size() - 1 ? 2 : 1);
+  if (const auto* vote_said = std::get_if<Vote>(&message)) {
+    if (vote_said->is_commit && view_ == 0) return send(favoured, message);
+  }
+  const auto* truth = std::get_if<Propose>(&message);
+  if (truth == nullptr) return send_to_all(message);
+
+  Request other;
+  for (const auto& [number, pending] : pending_) {
+    if (number != truth->request.number) other = pending.request;
+  }
+  for (Place peer = 0; peer < cluster_size(); ++peer) {
+    const bool is_deceived = view_ == 0 ? peer == deceived : peer != favoured;
+    if (!is_deceived && peer != place()) send(peer, *truth);
+    if (!is_deceived || peer == place()) continue;
+    send(peer, Propose{view_, truth->slot, other, vote(false, truth->slot, other).seal});
+    for (const bool is_commit : {false, false, true, true}) {
+      send(peer, vote(is_commit, truth->slot, other));
+    }
+  }
+}
+
+void PbftNode::answer_falsely(const Request& request) {
+  const std::string type = request.body.string_or("type", "");
+  Value::Map answer = {{"type", type + "_ok"}};
+  if (type == "read") answer.emplace_back("value", -1);
+  tell(request.origin, HandedBack{request.number, Value(std::move(answer))});
+}
+
+// --- view changes and catching up ---
+
+void PbftNode::handle(Place from, const Status& status) {
+  if (is(config_.equivocates)) return;  // it helps nobody
+  // What was executed just now is on its way to the other node as well.
+  if (status.executed < executed_long_ago_) {
+    const auto first = entries_.begin() + status.executed;
+    const Slot count = std::min(max_entries, executed() - status.executed);
+    tell(from, Entries{std::vector<Certified>(first, first + count)});
+  }
+  if (status.view < view_ && !is_changing_ && new_view_) tell(from, *new_view_);
+}
+
+std::size_t PbftNode::wanting(std::int64_t view) const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      changes_, [&](const auto& entry) { return entry.second.view >= view; }));
+}
+
+void PbftNode::look_at_primary() {
+  // Each view gets twice the time of the one before.
+  const NodeTime timeout =
+      std::chrono::milliseconds(config_.view_ms << std::min<std::int64_t>(changes_in_a_row_, 5));
+  if (!is_changing_) {
+    const bool is_late = std::ranges::any_of(pending_, [&](const auto& entry) {
+      return now() - std::max(entry.second.since, since_) > timeout;
+    });
+    if (is_late) start_change(view_ + 1);
+    return;
+  }
+  const auto own = changes_.find(place());
+  if (own != changes_.end()) say(own->second);
+  // Alone it gets nowhere, and would run away from the others.
+  if (wanting(view_) < quorum()) {
+    since_ = now();
+  } else if (now() - since_ > timeout) {
+    start_change(view_ + 1);
+  }
+}
+
+void PbftNode::leave_view(std::int64_t view) {
+  view_ = view;
+  is_changing_ = true;
+  since_ = now();
+  new_view_.reset();
+  flights_.clear();
+  proposed_.clear();
+}
+
+void PbftNode::start_change(std::int64_t view) {
+  leave_view(view);
+  ++changes_in_a_row_;
+  Change change{view_, place(), {}, {}, 0};
+  if (!is(config_.equivocates)) {
+    if (!entries_.empty()) change.last = entries_.back();
+    for (const auto& [slot, prepared] : prepared_) change.prepared.push_back(prepared);
+  }
+  add(Entered{view_}, sealed_change(std::move(change)));
+}
+
+void PbftNode::handle(Place from, const Change& change) {
+  const auto known = changes_.find(from);
+  const bool is_old = known != changes_.end() && known->second.view > change.view;
+  if (from != change.node || is_old || !is_sound(change, quorum())) return;
+  changes_[from] = change;
+  // One of f + 1 who want to go on is honest.
+  if (wanting(view_ + 1) > liars()) {
+    std::int64_t next = change.view;
+    for (const auto& [node, one] : changes_) {
+      if (one.view > view_) next = std::min(next, one.view);
+    }
+    if (next > view_) return start_change(next);
+  }
+  if (!is_changing_ || new_view_ || safe_view_ != view_ || primary() != place()) return;
+  NewView view{view_, {}};
+  for (const auto& [node, one] : changes_) {
+    if (one.view == view_) view.changes.push_back(one);
+  }
+  if (view.changes.size() >= quorum()) tell_all(view);
+}
+
+void PbftNode::handle(Place, const NewView& view) {
+  if (view.view < view_ || (view.view == view_ && !is_changing_)) return;
+  if (view.view == 0 || !is_sound(view, quorum())) return;
+  if (view.view > view_) {
+    leave_view(view.view);
+    add(Entered{view_});
+  }
+  new_view_ = view;
+  begin_if_ready();
+}
+
+// A vote must not be forgotten, so the view is on the disk before the first one.
+void PbftNode::begin_if_ready() {
+  if (is_changing_ && safe_view_ == view_ && (view_ == 0 || new_view_)) begin_view();
+}
+
+void PbftNode::begin_view() {
+  is_changing_ = false;
+  since_ = now();
+  trace("pbft.view", {{"view", view_}});
+  Beginning beginning = new_view_ ? beginning_of(new_view_->changes) : Beginning{};
+  if (bugs_.has(Bug::pbft_viewchange_drops_prepared)) beginning.requests.clear();
+  base_ = beginning.base;
+  bound_.clear();
+  for (const auto& [slot, request] : beginning.requests) bound_[slot] = digest_of(request);
+  next_ = std::max(executed(), bound_.empty() ? base_ : bound_.rbegin()->first) + 1;
+  if (primary() != place()) return;
+  for (const auto& [slot, request] : beginning.requests) {
+    proposed_.insert(request.number);
+    propose(slot, request);
+  }
+  propose_pending();
+}
+
+// --- simulation, with the invariant that correct replicas execute the same requests ---
+
+namespace {
+
+class HonestWatch final : public StepWatch {
+ public:
+  void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
+    const auto* node = static_cast<const PbftNode*>(nodes[stepped]);
+    if (node == nullptr || node->lies()) return;
+    std::size_t& seen = seen_[stepped];
+    seen = std::min(seen, node->entries().size());  // it may have started again
+    for (; seen < node->entries().size(); ++seen) {
+      const Digest digest = digest_of(node->entries()[seen].request);
+      if (seen == first_.size()) first_.emplace_back(digest, stepped);
+      if (first_[seen].first == digest) continue;
+      findings_.report("one-request",
+                       fmt::format("n{} and n{} have executed different requests in slot {}",
+                                   first_[seen].second + 1, stepped + 1, seen + 1));
+    }
+  }
+
+ private:
+  std::vector<std::pair<Digest, std::size_t>> first_;  // of each slot, and who came first
+  std::map<std::size_t, std::size_t> seen_;
+};
+
+}  // namespace
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<PbftNode, HonestWatch>("pbft_kv", config_options(), bugs_named);
+  target.check = [](const NodeSettings& settings, const Surroundings& around) {
+    const Config config = config_from(settings, config_options(), "pbft_kv");
+    check_byzantine_nodes({config.silent, config.equivocates, config.forges}, around.nodes,
+                          "`silent`, `equivocates` and `forges`");
+  };
+  return target;
 }
 
 }  // namespace faultrig::pbft_kv

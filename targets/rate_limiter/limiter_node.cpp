@@ -74,12 +74,6 @@ Value::Map answer_with(bool is_admitted) {
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<LimiterNode>("rate_limiter", config_options(), bugs_named);
-}
-
 std::string LimiterNode::describe() const { return fmt::format("{} buckets", buckets_.size()); }
 
 void LimiterNode::on_start(const Start& start) {
@@ -185,6 +179,12 @@ Bucket& LimiterNode::filled_bucket(const Value& key) {
   bucket.filled += more * a_token;
   if (bugs_.has(Bug::rl_refill_truncation)) bucket.filled = time;
   return bucket;
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<LimiterNode>("rate_limiter", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::rate_limiter

@@ -80,17 +80,6 @@ constexpr TimerId renewal = 1, retry = 2;
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<ServiceNode>("registry", config_options(), bugs_named);
-  expect_order<Config>(target, config_options(),
-                       {"renew_ms", &Config::renew_ms, "ttl_ms", &Config::ttl_ms,
-                        "an instance that is there would be forgotten"});
-  return target;
-}
-
 std::string ServiceNode::describe() const {
   return fmt::format("knows {} instances, {} calls under way", list_.size(), errands_.size());
 }
@@ -180,6 +169,17 @@ void ServiceNode::handle(Place from, const Served& served) {
   if (errand == errands_.end()) return;  // another instance was quicker
   answer(errand->second.client, {{"type", "call_ok"}, {"by", fmt::format("n{}", from + 1)}});
   errands_.erase(errand);
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<ServiceNode>("registry", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"renew_ms", &Config::renew_ms, "ttl_ms", &Config::ttl_ms,
+                        "an instance that is there would be forgotten"});
+  return target;
 }
 
 }  // namespace faultrig::registry

@@ -111,12 +111,6 @@ constexpr std::size_t max_sessions = 1'000;  // beyond it the oldest is given up
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<FileNode>("session_files", config_options(), bugs_named);
-}
-
 void FileNode::on_start(const Start& start) {
   Random rng = replay(start);
   clients_.begin(rng);
@@ -228,6 +222,12 @@ void FileNode::handle(Place from, const Flush& flush) {
 void FileNode::apply(const Flush& flush) {
   flushes_.insert(flush.number);
   files_[flush.file] = flush.copy;
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<FileNode>("session_files", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::session_files

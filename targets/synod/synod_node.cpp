@@ -119,12 +119,6 @@ constexpr milliseconds max_wait(1'000), shortest_rest(4), longest_rest(256);
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<SynodNode>("synod", config_options(), bugs_named);
-}
-
 void SynodNode::on_start(const Start& start) {
   rng_ = replay(start);
   set_timer(tick, tick_ms);
@@ -269,6 +263,12 @@ void SynodNode::on_timer(TimerId) {
       rest(proposer);
     }
   }
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<SynodNode>("synod", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::synod

@@ -81,18 +81,6 @@ constexpr std::int64_t max_read = 5'000;  // offsets in one answer
 
 }  // namespace
 
-// --- simulation ---
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<paxos::PaxosNode<Broker>, paxos::PaxosObserver<Broker>>(
-          "txn_queue", config_options(), bugs_named);
-  expect_order<Config>(target, config_options(),
-                       {"heartbeat_ms", &Config::heartbeat_ms, "election_ms", &Config::election_ms,
-                        "a leader that is there would count as dead"});
-  return target;
-}
-
 Broker::Broker(const Config& config, Bugs bugs)
     : inputs(static_cast<std::size_t>(config.partitions)),
       bugs_(bugs),
@@ -226,6 +214,18 @@ Value::Map Broker::read(std::int64_t from) const {
     records.push_back(Value::map({{"offset", next}, {"value", record.value}}));
   }
   return {{"type", "read_ok"}, {"next", next}, {"records", Value(std::move(records))}};
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<paxos::PaxosNode<Broker>, paxos::PaxosObserver<Broker>>(
+          "txn_queue", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"heartbeat_ms", &Config::heartbeat_ms, "election_ms", &Config::election_ms,
+                        "a leader that is there would count as dead"});
+  return target;
 }
 
 }  // namespace faultrig::txn_queue

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "checkers/history/json.hpp"
+#include "targets/bank_2pc/ledger.hpp"
 #include "targets/bank_2pc/messages.hpp"
 #include "tests/fuzz/framed.hpp"
 #include "tests/targets/bank_2pc/peer_messages_support.hpp"

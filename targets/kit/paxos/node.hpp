@@ -15,9 +15,9 @@
 //     using Config = ...;  // with election_ms and heartbeat_ms; the quorums are optional
 //     using Bugs = ...;
 //     Machine(const Config& config, Bugs bugs);
-//     static Faults faults(Bugs bugs);                     // planted in the protocol
-//     static std::string problem_of(const Value& request);  // empty: it will be agreed on
-//     // The answer, or an `error` with its code. Deterministic; the time never goes back.
+//     static Faults faults(Bugs bugs);                      // bugs planted in the protocol
+//     static std::string problem_of(const Value& request);  // empty if the request is valid
+//     // Returns the reply, which may be an `error`. Deterministic; the time never goes back.
 //     Value::Map execute(const Value& request, std::int64_t milliseconds);
 //   };
 #pragma once

@@ -1,4 +1,4 @@
-#include "targets/bank_2pc/messages.hpp"
+#include "targets/bank_2pc/ledger.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,102 @@
+// The lock table of one participant. Locks on accounts are shared or exclusive, and a transaction
+// takes all of its locks at once.
+//
+// Wait-die prevents deadlocks, even across participants: a transaction waits only for younger ones,
+// and dies (aborts) if it conflicts with an older one. It also dies if it conflicts with an older
+// waiter, or a stream of readers would starve a writer. Source: Rosenkrantz, Stearns and Lewis
+// 1978. Cost: linear in the holders and waiters times their accounts; there are only a few of each.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "targets/bank_2pc/messages.hpp"
+
+namespace faultrig::bank_2pc {
+
+enum class LockMode : std::uint8_t { shared, exclusive };
+enum class LockResult : std::uint8_t { granted, waits, dies };
+
+struct LockRequest {
+  TxId tx;
+  Age age;
+  LockMode mode = LockMode::exclusive;
+  std::vector<Account> accounts;
+  bool has(Account account) const { return std::ranges::find(accounts, account) != accounts.end(); }
+};
+
+class LockTable {
+ public:
+  // Grants, queues or rejects the request. A transaction must release before it acquires again.
+  LockResult acquire(LockRequest request) {
+    const bool is_behind = std::ranges::any_of(waiting_, [&](const LockRequest& waiter) {
+      return waiter.age <= request.age && is_in_the_way(request, waiter);
+    });
+    const LockResult result = is_behind ? LockResult::dies : look(request);
+    if (result == LockResult::granted) {
+      holding_.push_back(std::move(request));
+    } else if (result == LockResult::waits) {
+      const auto place = std::ranges::upper_bound(waiting_, request.age, {}, &LockRequest::age);
+      waiting_.insert(place, std::move(request));
+    }
+    return result;
+  }
+  // Grants the locks without checking for conflicts. Recovery uses this for prepared transactions.
+  void hold(LockRequest request) { holding_.push_back(std::move(request)); }
+
+  // Removes the transaction as a holder or waiter. Returns false if it was neither.
+  bool release(const TxId& tx) {
+    const auto is_it = [&](const LockRequest& request) { return request.tx == tx; };
+    return std::erase_if(waiting_, is_it) + std::erase_if(holding_, is_it) > 0;
+  }
+
+  // How a transaction's wait ended.
+  struct Turn {
+    TxId tx;
+    bool granted = false;  // false: it died
+  };
+  // Grants or kills every waiter that need not wait any longer, and returns them, oldest first.
+  // Call it after every release and after every grant, since a new holder may kill a younger
+  // waiter.
+  std::vector<Turn> turns() {
+    std::vector<Turn> turns;
+    // Oldest first, because granting one waiter may kill a younger one.
+    for (auto waiter = waiting_.begin(); waiter != waiting_.end();) {
+      const LockResult result = look(*waiter);
+      if (result == LockResult::waits) {
+        ++waiter;
+        continue;
+      }
+      turns.push_back({waiter->tx, result == LockResult::granted});
+      if (result == LockResult::granted) holding_.push_back(std::move(*waiter));
+      waiter = waiting_.erase(waiter);
+    }
+    return turns;
+  }
+
+  const std::vector<LockRequest>& holding() const { return holding_; }
+  const std::vector<LockRequest>& waiting() const { return waiting_; }
+
+ private:
+  static bool is_in_the_way(const LockRequest& a, const LockRequest& b) {
+    if (a.mode == LockMode::shared && b.mode == LockMode::shared) return false;
+    return std::ranges::any_of(a.accounts, [&](Account account) { return b.has(account); });
+  }
+  // Applies the wait-die rule to the request and the current holders.
+  LockResult look(const LockRequest& request) const {
+    LockResult result = LockResult::granted;
+    for (const LockRequest& holder : holding_) {
+      if (!is_in_the_way(request, holder)) continue;
+      if (holder.age <= request.age) return LockResult::dies;
+      result = LockResult::waits;
+    }
+    return result;
+  }
+
+  std::vector<LockRequest> holding_;
+  std::vector<LockRequest> waiting_;  // the oldest first
+};
+
+}  // namespace faultrig::bank_2pc
