@@ -1,4 +1,4 @@
-// How a time grows with the length of what is worked on: shared by the benchmarks that print it.
+// Estimates how running time grows with input size, for the benchmarks that print it.
 #pragma once
 
 #include <cmath>
@@ -11,8 +11,7 @@ struct GrowthPoint {
   double milliseconds;
 };
 
-// The power of the length that fits best (1: linear): the slope of the straight line nearest to the
-// points, both axes logarithmic.
+// Returns the exponent that fits best (1 is linear): the least-squares slope on a log-log plot.
 inline double exponent_of(const std::vector<GrowthPoint>& points) {
   double x = 0, y = 0, xx = 0, xy = 0;
   for (const GrowthPoint& point : points) {

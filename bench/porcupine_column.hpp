@@ -1,8 +1,8 @@
-// Porcupine's verdicts on the histories of a benchmark, by the models that it publishes. Nothing of
-// it is here: somebody names the folder of a checkout, and Go has to be there.
+// Runs Porcupine, with its published models, on a benchmark's histories. Porcupine is not bundled:
+// the user supplies a checkout, and Go must be installed.
 //
-// Porcupine has models for a register with compare-and-set, and for one of the objects in
-// toy_objects.hpp: a key that is got, put and appended to.
+// It has models for a compare-and-set register and for one object of toy_objects.hpp: a key with
+// get, put and append.
 #pragma once
 
 #include <fmt/format.h>
@@ -26,7 +26,7 @@ namespace faultrig {
 
 class PorcupineColumn {
  public:
-  // `checkout` may be empty: then there are no verdicts. `beside`: the folder of this file.
+  // Builds Porcupine, unless `checkout` is empty. `beside` is the folder of this source file.
   PorcupineColumn(const std::string& checkout, const std::string& beside) {
     if (checkout.empty()) return;
     folder_ = std::filesystem::temp_directory_path() / fmt::format("porcupine-{}", ::getpid());
@@ -54,7 +54,8 @@ class PorcupineColumn {
 
   bool is_there() const { return is_there_; }
 
-  // Processor time, or that there is no verdict within `seconds` of it, or no model.
+  // Returns a table cell: the CPU time, or why there is none, such as exceeding `seconds`.
+  // `is_right` is the expected verdict.
   std::string measured(std::string_view model, const History& history, bool is_right,
                        int seconds) const {
     if (model != "kv-map") return "no model";

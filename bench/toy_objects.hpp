@@ -1,6 +1,6 @@
-// Objects that simply happen, and the histories of clients that use them at the same time: what the
-// benchmark of collections checks. Clients always have an operation in flight, each taking effect
-// at a random instant of its interval, with three values.
+// Sequential objects, and a generator of concurrent histories on them, for the benchmark of
+// collections. Clients always have an operation in flight, and each takes effect at a random
+// instant of its interval. Arguments are drawn from three values.
 #pragma once
 
 #include <algorithm>
@@ -21,22 +21,22 @@ namespace faultrig {
 struct ToyShape {
   std::size_t operations = 0;
   std::size_t clients = 0;
-  bool has_unknown = false;  // one in a hundred
-  bool is_wrong = false;
+  bool has_unknown = false;  // 1% of the operations have an unknown outcome
+  bool is_wrong = false;     // the history is not linearizable
 };
 
-// An object that simply happens. It is asked for an invocation, and then told when that takes
-// effect and whether the answer has to be wrong.
+// A sequential object. invent() draws a random invocation, and happen() applies it and sets its
+// result.
 class Toy {
  public:
   virtual ~Toy() = default;
   virtual Operation invent(Random& random) = 0;
   virtual void happen(Operation& operation) = 0;
-  // Something after which `lie` is one, whatever else happens.
+  // Returns an operation after which the result from lie() is impossible, whatever else happens.
   virtual Operation mark() = 0;
   // Turns the operation into one with an impossible answer.
   virtual void lie(Operation& operation) = 0;
-  // How many of them it takes, after so many operations of unknown outcome.
+  // Returns how many calls of lie() ensure a violation, given the number of unknown outcomes.
   virtual std::size_t lies_needed(std::size_t) const { return 1; }
 };
 
@@ -359,7 +359,7 @@ class HistoryMaker {
   std::vector<Client> clients_;
   std::vector<Operation> operations_;
   std::optional<std::size_t> marked_;
-  bool is_marked_ = false;  // and the marking operation is over
+  bool is_marked_ = false;  // the operation from mark() has completed
   std::size_t lies_ = 0;
   std::size_t unknown_ = 0;
   std::int64_t index_ = 0;

@@ -1,6 +1,6 @@
-// Every test file has this included from the command line: where the source and the build lie, as
-// variables of one small file, since macros there would keep compiler caches from serving two
-// clones.
+// The paths of the source and build folders. The compiler includes this header in every test file.
+// The paths are variables in one small source file, because literal macros would keep two clones
+// from sharing a compiler cache.
 #pragma once
 
 namespace faultrig::folders {

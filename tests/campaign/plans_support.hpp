@@ -12,14 +12,14 @@
 namespace faultrig {
 
 TargetManifest raft_kv_manifest();
-// Three nodes, two seconds; `run` is added to [run], `rest` follows.
+// Returns a plan for three nodes and two seconds. `run` is added to [run], and `rest` is appended.
 RunPlan simulated_plan(const std::string& run = "", const std::string& rest = "");
-// What the plan is refused with: the message and the hint; empty when it is taken.
+// Returns the error message and hint for the plan, or an empty string if it is accepted.
 std::string refusal(const RunPlan& plan, const TargetManifest& manifest);
 
 struct SimulatedSeeds {
   Tally tally;
-  std::vector<RunResult> results;  // of the seeds that were counted, ascending
+  std::vector<RunResult> results;  // one for each counted seed, ascending
 };
 SimulatedSeeds simulate_seeds(const RunPlan& plan, SeedRange seeds,
                               const CampaignOptions& options = {2}, bool stops_at_failure = false);

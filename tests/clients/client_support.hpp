@@ -14,7 +14,7 @@
 
 namespace faultrig::live {
 
-// No test waits for this; it only has to come when nothing else does.
+// A timeout that only guards against hangs. No passing test waits for it.
 inline constexpr std::chrono::milliseconds patient{60'000};
 
 class AskingClient {
@@ -30,7 +30,7 @@ class AskingClient {
     while (!result) loop_.run_one();
     return *result;
   }
-  // The answer as JSON, or in a word why there is none.
+  // Sends a request, and returns the reply as JSON or a word for why there was none.
   std::string told(const Value& body);
   std::string server() const { return client_->server(); }
 
@@ -45,7 +45,7 @@ std::int64_t parse_code(const std::string& told);
 // Settings for nodes that listen where the server does.
 ClientSettings settings_for(const ClientNetwork& server, const std::string& workload = "register");
 
-// An HTTP request as it came: its first line and its body; empty when the client has closed.
+// A received HTTP request's first line and body. Both are empty if the client has disconnected.
 struct SeenRequest {
   std::string line, body;
 };

@@ -1,5 +1,5 @@
-// A place from which an engine is another machine: a network namespace of its own, with a cable to
-// that of the engine and nothing else in common.
+// Makes a Docker engine look remote: a separate network namespace, whose only connection to the
+// engine's is a virtual link.
 #pragma once
 
 #include <string>
@@ -13,9 +13,9 @@ namespace faultrig::docker {
 class FarPlace {
  public:
   explicit FarPlace(const PrivateEngine& engine);
-  // The command there.
+  // Wraps a command so that it runs in this namespace.
   std::vector<std::string> command(std::vector<std::string> words) const;
-  // The address of the engine's machine as seen from there.
+  // Returns the engine host's address as seen from this namespace.
   std::string engine_address() const { return "10.77.66.1"; }
 
  private:

@@ -1,6 +1,6 @@
-// A Docker engine of a test's own: its data, its socket, its mount and network namespace, its
-// control groups. Nothing of this machine's engine or firewall is touched, and nothing is left: the
-// engine is watched by a process that ends it, and all that it started, when the test ends or dies.
+// A private Docker engine for one test, with its own data, socket, cgroups, and mount and network
+// namespaces. It does not touch the host's engine or firewall. A supervisor process stops it, and
+// everything that it started, when the test ends or dies.
 #pragma once
 
 #include <sys/types.h>
@@ -15,14 +15,14 @@
 
 namespace faultrig::docker {
 
-// Why no engine can be started here; empty when one can.
+// Returns why no engine can be started here, or an empty string if one can.
 std::string no_private_engine();
 
 class PrivateEngine {
  public:
-  // Ready for requests when it returns. Throws std::runtime_error with the end of its log. Call
-  // while the process has one thread. `megabytes`: all that it can store; 0: no bound.
-  // `is_alone`: in a PID namespace of its own as well, as on another machine.
+  // Starts the engine and waits until it is ready, or throws std::runtime_error with the end of its
+  // log. The process must be single-threaded. `megabytes` limits its storage, unless it is 0. With
+  // `is_alone` it also gets its own PID namespace, as on a remote host.
   explicit PrivateEngine(int megabytes = 0, bool is_alone = false);
   ~PrivateEngine();
   PrivateEngine(const PrivateEngine&) = delete;
@@ -31,11 +31,11 @@ class PrivateEngine {
   std::string socket() const { return folder_.path() / "docker.sock"; }
   std::string log() const;
   pid_t pid() const { return engine_; }
-  // The command, in the network namespace of the engine: on its machine, as it were.
+  // Wraps a command so that it runs in the engine's network namespace.
   std::vector<std::string> beside(std::vector<std::string> command) const;
   // Names of the containers that are there, running or not.
   std::vector<std::string> containers() const;
-  // Those, and volumes and networks that a run has made.
+  // Returns the containers, plus the volumes and networks that a run has created.
   std::vector<std::string> things() const;
   // Processes in its containers whose command line or environment holds `marker`.
   std::vector<pid_t> processes_with(const std::string& marker) const;
@@ -49,8 +49,8 @@ class PrivateEngine {
   pid_t engine_ = -1;
 };
 
-// Whether the bundled targets can run in an empty image, in which there is no dynamic linker: not
-// with sanitizers, which cannot do without.
+// Returns whether the bundled targets can run in an empty image, which has no dynamic linker.
+// Sanitizer builds cannot.
 bool has_static_targets();
 
 // Waits until the condition holds; false when it does not within four minutes (a deadlock guard).
@@ -58,8 +58,8 @@ bool await(const std::function<bool()>& condition);
 
 }  // namespace faultrig::docker
 
-// First line of every test that needs an engine: an engine as `name`, DOCKER_HOST leading to it.
-// (`FAULTRIG_NEED_ENGINE(name, megabytes)` bounds what it can store).
+// Declares a PrivateEngine called `name` and points DOCKER_HOST at it, or skips the test. Further
+// arguments go to its constructor.
 #define FAULTRIG_NEED_ENGINE(name, ...)                                                \
   if (const std::string why = faultrig::docker::no_private_engine(); !why.empty())     \
     GTEST_SKIP() << "NOT TESTED, because there can be no Docker engine here: " << why; \

@@ -16,12 +16,13 @@ namespace faultrig::docker {
 // The folder of the built programs.
 std::filesystem::path programs();
 
-// Three nodes of docker_echo_node; `how` it ends, empty: it does not.
+// Three docker_echo_node containers. `how` tells the nodes how to exit; if empty, they keep
+// running.
 class Rig {
  public:
   explicit Rig(const std::string& how = "");
   void make();
-  // Until every machine reaches every node.
+  // Starts the nodes, and waits until every host can reach every node.
   void start_all();
   std::string log(const std::string& node) const;
   std::string error_of_making();
@@ -35,11 +36,11 @@ class Rig {
   std::unique_ptr<live::LiveCluster> cluster;
 };
 
-// "n1>n2 n2>n1 ", in order.
+// Lists the unreachable pairs in order, as in "n1>n2 n2>n1 ".
 std::string broken_pairs(const Connectivity& connectivity);
 
 testing::AssertionResult says(const std::string& text, const std::string& part);
-// An old value was read: of a leader that was voted out either the write or another read tells it.
+// Succeeds if the report describes a stale read, as shown by either a write or another read.
 testing::AssertionResult is_told_as_stale(const std::string& text);
 
 }  // namespace faultrig::docker

@@ -22,14 +22,15 @@ std::string solution(const std::string& name);
 // most of the time.
 class ProgramRun {
  public:
-  // The words behind `run`. Seed 7, 3 s and patience with a busy machine unless they say otherwise.
+  // `words` are the arguments after `run`. The defaults are seed 7, 3 s, and timeouts that suit a
+  // busy host.
   explicit ProgramRun(const Words& words);
   ProgramRun(const std::string& name, Words arguments);
   // A shell script as the solution of `echo`.
   static std::unique_ptr<ProgramRun> of_script(const std::string& text, Words arguments);
 
   Result wait() { return running_->wait(); }
-  // Once these words are in the log of the only node.
+  // Interrupts the run once this text appears in the log of its only node.
   Result interrupt_once_said(const std::string& words);
   Value verdict() const;
   // A file of the run folder.
@@ -44,14 +45,14 @@ class ProgramRun {
   std::optional<Background> running_;
 };
 
-// Where `python3` is the script of a version manager, it takes ten times as long to start as the
-// interpreter that it finds.
+// A fixture that resolves `python3` once. A version manager's wrapper script takes ten times as
+// long to start as the interpreter itself.
 class Maelstrom : public testing::Test {
  protected:
   static void SetUpTestSuite();
 };
 
-// The report breaks lines where they get too long.
+// Expects the output to contain this text, regardless of where the report wraps its lines.
 void expect_said(const Result& result, const std::string& words);
 
 }  // namespace faultrig::end_to_end

@@ -38,7 +38,7 @@ class Background {
   Background& operator=(const Background&) = delete;
   pid_t pid() const { return pid_; }
   void signal(int number) const;
-  Result wait();  // to its end
+  Result wait();  // blocks until it exits
 
  private:
   pid_t pid_ = -1;
@@ -48,12 +48,12 @@ class Background {
 
 // The path of a built program: "faultrig", "raft_kv".
 std::string program(const std::string& name);
-// Runs `faultrig` with these arguments in the folder, to its end.
+// Runs `faultrig` with these arguments in the folder, and waits for it to exit.
 Result faultrig(const std::vector<std::string>& arguments, const std::filesystem::path& folder);
-// Any command, to its end.
+// Runs any command, and waits for it to exit.
 Result run(const std::vector<std::string>& command, const std::filesystem::path& folder);
-// The same as an ordinary user (uid and gid 65534 when we are root, else as we are). The programs
-// must be readable for that user, so they are copied into the folder with what they need.
+// Returns a command that runs `faultrig` unprivileged (as uid and gid 65534 if we are root). The
+// programs and their files are copied into the folder, so that this user can read them.
 std::vector<std::string> as_ordinary_user(const std::vector<std::string>& arguments,
                                           const std::filesystem::path& folder);
 Result faultrig_as_ordinary_user(const std::vector<std::string>& arguments,

@@ -1,5 +1,5 @@
-// The input of a storage driver as a file whose records are framed rightly, so that the fuzzer gets
-// past length and checksum.
+// Turns fuzzer input into a file of correctly framed records, so that it gets past the length and
+// checksum checks.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@
 
 namespace faultrig {
 
-// As pieces, each behind a byte that tells its length.
+// Reads `pieces` as payloads that each follow a length byte, and returns them as records.
 inline std::string framed(std::string_view pieces) {
   std::string out;
   while (!pieces.empty()) {

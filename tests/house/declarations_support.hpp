@@ -1,4 +1,4 @@
-// What a source file declares and which words it uses: enough of C++ to find what is dead.
+// Parses just enough C++ to find dead code: the names that a source file declares and uses.
 //
 // Idea: a declaration is a name before the first bracket of a statement, or after `class` and its
 // like, outside of any body. Everything else that looks like a name is a use. Cost: one pass.
@@ -14,12 +14,12 @@ namespace faultrig::house {
 
 struct Declaration {
   std::string name;
-  bool overrides = false;  // called by the name of a base class
+  bool overrides = false;  // it is called through a base class
 };
 
 struct Names {
-  std::vector<Declaration> declared;  // those of definitions too
-  std::vector<std::string> all;       // every word, as often as it stands there
+  std::vector<Declaration> declared;  // including definitions
+  std::vector<std::string> all;       // every occurrence of every identifier
 };
 Names names_in(const SourceFile& file);
 

@@ -1,4 +1,4 @@
-// The source files of the house, for the tests that read them.
+// The project's source files, for the tests that check them.
 #pragma once
 
 #include <string>
@@ -12,11 +12,11 @@ struct SourceFile {
   bool is_header() const { return path.ends_with(".hpp"); }
 };
 
-// Every .cpp and .hpp below the floors, tests and bench, in order of path.
+// Returns every .cpp and .hpp file of the layers, tests and benchmarks, sorted by path.
 std::vector<SourceFile> source_files();
-// The text of any other file. Empty where there is none.
+// Returns the text of any file, or an empty string if it does not exist.
 std::string file_text(const std::string& path);
-// Paths named in `#include "..."` and `#include <...>`, with the line they stand on (from 1).
+// One #include directive, with its line number (from 1).
 struct Include {
   std::string path;
   bool quoted;

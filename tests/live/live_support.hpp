@@ -1,8 +1,7 @@
-// What the tests of live share: bodies inside the sandbox, roles of the test program, and
-// counting marked processes.
+// Helpers for the tests of live/: running code in the sandbox, roles, and finding marked processes.
 //
-// A role is another job of this same program, started as `live_tests --role=NAME ARGUMENTS`, so
-// that the tests need no other program.
+// A role is a helper mode of the test program itself, started as `live_tests --role=NAME
+// ARGUMENTS`, so that the tests need no other program.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -21,9 +20,9 @@ std::string this_program();
 // Runs `body` in the sandbox; failed expectations inside fail the test outside.
 void in_sandbox(const std::function<void()>& body);
 
-// A marker no other process carries, and the processes that do: those whose environment, as their
-// last exec saw it, has it. Zombies have none.
+// Returns a unique marker to put in the environment of child processes.
 std::string new_marker();
+// Returns the processes whose environment had the marker at their last exec, except zombies.
 std::vector<pid_t> marked_processes(const std::string& marker);
 
 // Waits until the condition holds; false when it does not within a minute (a deadlock guard).

@@ -18,7 +18,7 @@ class Peer {
   explicit Peer(Descriptor handle) : handle_(std::move(handle)) {}
   // The next line without its newline; empty when the client has closed.
   std::string read_line();
-  // So many; fewer when the client has closed.
+  // Reads `count` bytes, or fewer if the client disconnects.
   std::string read_bytes(std::size_t count);
   void write(const std::string& text);
   // Returns when the client has closed.
@@ -30,8 +30,8 @@ class Peer {
   std::string received_;
 };
 
-// Accepts connections one after the other and gives number n (from 0) to `serve`; with `parallel`
-// each in a thread of its own.
+// Calls `serve` for each connection, with its number from 0. With `parallel`, each call gets its
+// own thread.
 class LoopbackServer : public ClientNetwork {
  public:
   using Serve = std::function<void(Peer&, int number)>;

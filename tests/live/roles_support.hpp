@@ -1,4 +1,4 @@
-// The other jobs of the test program; see live_support.hpp.
+// The helper modes (roles) of the test program; see live_support.hpp.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace faultrig::live {
 
-// The exit code of the role; 2 when there is none of that name.
+// Runs the role and returns its exit code, or 2 if it is unknown.
 int run_role(const std::string& role, const std::vector<std::string>& arguments);
 
 }  // namespace faultrig::live

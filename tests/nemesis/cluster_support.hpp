@@ -1,5 +1,5 @@
-// A cluster in memory: it remembers what was ordered, can refuse any order, and lets a test decide
-// what traffic there is.
+// An in-memory fake cluster. It records the commands that it gets, can fail any of them, and lets a
+// test simulate traffic.
 #pragma once
 
 #include <functional>
@@ -22,33 +22,33 @@ class FakeCluster : public Cluster,
  public:
   explicit FakeCluster(std::size_t node_count, std::size_t client_count = 3);
 
-  // Asked before every order with its name ("kill n2"); throws to refuse it.
+  // Called before every command, with its name ("kill n2"). It may throw to fail the command.
   std::function<void(const std::string& order)> before = [](const std::string&) {};
-  std::vector<std::string> orders;  // performed
-  std::string awaited_after;        // the last order when it was waited for nodes
+  std::vector<std::string> orders;  // the commands performed
+  std::string awaited_after;        // the last command before await_started()
   std::map<Capability, std::string> impossible;
 
-  // `count` packets try every link once, under the rules in force.
+  // Sends `count` packets over every link, under the active rules.
   void traffic(std::uint64_t count = 1);
   void crash(const std::string& node);
-  // Each node's processes, those that stay stopped when it is resumed, and those that end.
+  // How many processes each node has, and how many of them stay stopped or exit when it is resumed.
   int processes = 1, sleepers = 0, ends_on_waking = 0;
-  // What every power failure of a running node takes.
+  // The data that each power failure of a running node loses.
   PowerLoss power_loss{1, 3, 120, true};
-  // How far every drifting clock has come, by node; added to what it was set to.
+  // Each node's accumulated clock drift, which is added to its offset.
   std::map<std::string, std::chrono::nanoseconds> drifted;
   bool clocks_obey = true;
   std::uint64_t bits_on_disk = 1'000;
   bool agrees_on_members = true;
-  // Synced writes of a node; counted as delayed where its disk is slow.
+  // Simulates synced writes. They count as delayed if the node's disk is slow.
   void sync_writes(const std::string& node, std::uint64_t count);
-  // Calls that fail where its disk refuses them.
+  // Simulates disk calls. They count as failed if the node's disk rule rejects them.
   void use_disk(const std::string& node, std::uint64_t calls);
-  // The node comes to a crash site. Returns whether its disk stalls there.
+  // Simulates the node reaching a crash site. Returns whether its disk stalls there.
   bool reach(const std::string& node, const std::string& site);
   ClockSetting clock(const std::string& node) const;
   DiskRule disk(const std::string& node) const;
-  bool all_clear() const;  // links, clocks and disks
+  bool all_clear() const;  // no link, clock or disk fault is active
   bool all_running() const;
 
   std::string backend() const override { return "fake"; }

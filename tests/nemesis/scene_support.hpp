@@ -47,7 +47,7 @@ class Scene {
   Time now{};
 };
 
-// What a FakeCluster throws where a test has it refuse an order.
+// Returns an error for a test to throw from FakeCluster::before.
 inline EnvironmentError refused_by_fake() {
   return EnvironmentError("cannot change", "the fake", 5);
 }

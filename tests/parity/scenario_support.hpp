@@ -1,5 +1,5 @@
-// One scenario, several backends, one meaning: every plan in scenarios/ is run on each, and all
-// must show what its `#:` lines say. Adding a scenario is adding a file.
+// Checks that faults mean the same on every backend. Each plan in scenarios/ runs on each backend,
+// and must meet the expectations in its `#:` lines. To add a scenario, add a file.
 //
 //   #: n2 during 1 gets timed-out, broken   some operation of its clients ends with the first word,
 //                                           and from then until fault 1 ends, all that begin and
@@ -9,13 +9,11 @@
 //   #: n1 is served                         at any time
 //   #: 1 bites only n2 -> n1, n2 -> n3      packets were dropped, and on no other link
 //
-// Whatever the scenario: the verdict is valid, every fault took effect, every node runs at the end,
-// the network is whole and recovery was measured.
+// In every scenario, the verdict must be valid, every fault must take effect, and recovery must be
+// measured. At the end, all nodes must be running and the network healed.
 //
-// A scenario says times, but what it expects needs operations: of a fault that is over before a
-// busy machine has let anybody meet it, nothing can be said. So it counts how many there were; when
-// they are too few it is run again with all times twice as long, and what is expected is not asked
-// of the run before.
+// On a busy host, a fault may end before any operation meets it. If there were too few operations
+// to check the expectations, the scenario is run again with all times doubled.
 #pragma once
 
 #include <filesystem>
@@ -25,10 +23,10 @@
 
 namespace faultrig {
 
-// Their names, in order.
+// Returns the names of all scenarios, sorted.
 std::vector<std::string> scenarios();
 std::filesystem::path scenario_file(const std::string& name);
-// The same scenario for where all clients are on one machine.
+// Adapts a scenario to a backend that has all clients on one host.
 std::string with_one_client_machine(std::string text);
 
 struct PlayedScenario {

@@ -1,4 +1,4 @@
-// A run as reports see it, made by hand: a leader cut off from its peers answers a stale read.
+// A synthetic run for testing reports: a leader that is cut off from its peers serves a stale read.
 #pragma once
 
 #include <string>

@@ -16,9 +16,9 @@ namespace faultrig::sim {
 using Behaviour = std::function<void(const NodeName& self, const Clocks& clocks, const Input& input,
                                      Effects& effects)>;
 
-// Answers every request at once with {"type":"ok","value":...} of what it was asked.
+// Answers every request at once with {"type":"ok","value":...}, echoing its value.
 Behaviour echo();
-// Takes everything and says nothing.
+// Ignores all input.
 Behaviour silent();
 
 SimulatedTarget target_of(Behaviour behaviour);
@@ -32,14 +32,14 @@ class World {
  public:
   explicit World(Behaviour behaviour, SimulationSettings settings = settings_with(1));
 
-  // Asks and waits; the answer's value as text, else "not-sent: ...", "timed-out: ...", "broken:
-  // ...".
+  // Sends a request and waits. Returns the reply's value as text, or an error that starts with
+  // "not-sent:", "timed-out:" or "broken:".
   std::string ask(std::int64_t value, WorkerId worker = 0, std::size_t node = 0);
   void send(std::int64_t value, WorkerId worker = 0, std::size_t node = 0);
   // Waits until a request ends; "nothing" when none does within the time.
   std::string outcome(Duration within = std::chrono::seconds(10));
   void pass(Duration time);
-  // Everything the node was given, in words: "start", "message write 7", "timer 3", "persisted 1".
+  // Returns the node's inputs as text: "start", "message write 7", "timer 3", "persisted 1".
   const std::vector<std::string>& inputs(const NodeName& node) { return inputs_[node]; }
   std::size_t count(const NodeName& node, const std::string& input);
   Endpoint client(std::size_t machine = 0) const { return simulation->size() + machine; }

@@ -16,10 +16,10 @@
 
 namespace faultrig::live {
 
-// What sshd in namespaces needs and this machine has not; empty when it can be.
+// Returns what this host lacks for running sshd in namespaces, or an empty string.
 std::string missing_for_ssh();
 
-// The end of a program.
+// The result of a finished program.
 struct ProgramEnd {
   int exit_code = -1;  // 128 + signal when one ended it
   std::string output;
@@ -34,12 +34,12 @@ class SshHosts {
   int control() const { return count_; }
   const std::filesystem::path& folder() const { return scratch_.path(); }
   std::filesystem::path key() const { return folder() / "key"; }
-  // A user with a certificate by this key is let in.
+  // Returns the path of the CA key whose user certificates the hosts accept.
   std::filesystem::path authority() const { return folder() / "authority"; }
   std::filesystem::path known_hosts() const { return folder() / "known_hosts"; }
   std::string address(int host) const { return to_string(machines_.address(host)); }
   pid_t daemon_of(int host) const { return daemons_.at(static_cast<std::size_t>(host)); }
-  // What a host's /proc/PID/root shows of it.
+  // Returns the path under /proc/PID/root through which the test can reach a host's file.
   std::filesystem::path inside(int host, const std::string& path) const;
   // Drops every packet between the host and the control machine, or lets them pass again.
   void cut_off(int host, bool is_cut);
@@ -55,10 +55,10 @@ class SshHosts {
   // Runs `body` with the calling thread on the control machine.
   void on_control(const std::function<void()>& body) { machines_.space(control()).inside(body); }
 
-  // Empty when no host has a table, a process or a folder of a run.
+  // Lists the firewall tables, processes and folders that runs have left on the hosts.
   std::string leftovers();
-  std::string sessions();  // the processes of sshd that serve somebody
-  // Waits until nobody is served and nothing is left; false when that does not come.
+  std::string sessions();  // lists the sshd processes that serve a session
+  // Waits until there are no sessions or leftovers. Returns false on a timeout.
   bool await_clean() {
     return await([&] { return sessions().empty() && leftovers().empty(); });
   }
@@ -74,7 +74,7 @@ class SshHosts {
   std::vector<pid_t> daemons_;
 };
 
-// Runs `body` in a sandbox; skips the test, saying why, where sshd cannot be had.
+// Runs `body` in a sandbox. Skips the test, with the reason, if sshd is unavailable.
 void with_ssh(const std::function<void()>& body);
 
 }  // namespace faultrig::live

@@ -18,14 +18,15 @@ class RunningCluster {
   ~RunningCluster();
 
   SshHosts& hosts() { return hosts_; }
-  // A shell command on that host; its output has no line end.
+  // Runs a shell command on that host. The output has no trailing newline.
   ProgramEnd on(int host, const std::string& command);
-  std::string property(int host, const std::string& name);  // of `kv`
+  std::string property(int host, const std::string& name);  // a property of the unit `kv`
   // Whether `kv` is active and its process is not stopped.
   bool serves(int host);
   // Waits until all serve and nothing of a run is left.
   bool await_healed();
-  // Whether the journal can tell which unit wrote a line: not below another unit's control group.
+  // Returns whether the journal can attribute lines to units. It cannot inside another unit's
+  // cgroup.
   bool journal_knows_units() const;
 
   // The arguments of a run with a manifest of `kv`, on hosts that all allow it.

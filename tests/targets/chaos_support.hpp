@@ -1,5 +1,5 @@
-// What random schedules of every target do to a scripted cluster; how often, and what clients ask,
-// is each target's own.
+// Random faults for a scripted cluster. Each target's tests choose their frequency and the client
+// requests.
 #pragma once
 
 #include <cstdint>
@@ -10,16 +10,17 @@
 
 namespace faultrig {
 
-// Some waiting message, mostly an old one, arrives; `percent` of them are lost and as many doubled.
+// Delivers a random queued message, usually an old one. `percent` of them are dropped, and as many
+// are duplicated.
 void meddle_with_a_message(ScriptedCluster& cluster, Random& random, std::uint64_t percent);
-// Everywhere at once: what no disk has done is lost, but for a torn rest.
+// Cuts the power on all nodes. Unfinished disk writes are lost or torn.
 void fail_power(ScriptedCluster& cluster, Random& random);
-// Links, disks and nodes.
+// Heals all links, disks and nodes.
 void make_whole(ScriptedCluster& cluster);
 
-// "property: what", a line each.
+// Returns one line per violation: "property: what".
 std::string violations_of(const ScriptedCluster& cluster);
-// More for a long search: FAULTRIG_SEEDS=20000.
+// Returns the number of seeds to run: FAULTRIG_SEEDS if it is set, or else `usual`.
 std::uint64_t seeds_or(std::uint64_t usual);
 
 }  // namespace faultrig

@@ -8,13 +8,13 @@
 //   deliver n1 n2 TYPE | drop n1 n2 TYPE      the oldest waiting message of that link, of that type
 //   repeat n1 n2 TYPE                that message will arrive twice; the copy is the newest
 //   wall n1 -500                     the wall clock of n1 jumps by so many milliseconds
-//   rest                             heals, leaves the nodes alone for 3 s, checks what must hold
-//   then settle                           delivers everything, oldest first, until nothing waits
+//   rest                             heals, leaves the nodes alone for 3 s, checks the invariants
+//   settle                           delivers everything, oldest first, until nothing waits
 //   cut n1 n2 | join n1 n2 | heal    both ways, `*` is everybody; loses what waits or is sent there
 //   hold n1 n2 | release n1 n2       settle leaves the messages of this one direction waiting
 //   hold c1 n1 | release c1 n1       requests of this client are under way until then
 //   crash n1 | restart n1            a crash loses what the disk has not done
-//   crash n1 7                       but for a beginning of it, as long as the chance 7 draws
+//   crash n1 7                       the same, but a random prefix survives (seed 7)
 //   disks slow | disks prompt        slow ones do nothing until told
 //   persist n1                       the disk of n1 does its oldest write
 //   again c1 n2                      the last request of c1 once more, to n2, as libraries retry
@@ -51,8 +51,9 @@ using ScenarioWords = std::vector<std::string>;
 struct ScenarioTarget {
   std::function<std::unique_ptr<ScriptedCluster>(const ScenarioSettings&)> make_cluster;
   std::map<std::string, TimerId> timers;  // by the word that fires them
-  // The body of a request of the target's own kind (`transfer c1 n1 0 1 5`), tried before those
-  // above; nothing for other words. May be empty. May throw std::out_of_range for a missing word.
+  // Parses a target-specific request (`transfer c1 n1 0 1 5`) into a body, or returns nullopt. It
+  // is optional, and is tried before the standard commands. It may throw std::out_of_range for a
+  // missing argument.
   std::function<std::optional<Value::Map>(const ScenarioWords&)> request = {};
 };
 

@@ -16,6 +16,7 @@
 
 namespace faultrig {
 
+// A trace event of a node, or a reply to a client.
 struct Happening {
   std::string who;   // the node of a trace line, the client of an answer
   std::string what;  // event, or type of the answer
@@ -26,7 +27,7 @@ struct Happening {
 class ScriptedCluster {
  public:
   using MakeNode = std::function<std::unique_ptr<Node>()>;
-  // `disk_file` is the one that disk_of and set_disk speak of.
+  // `disk_file` is the file that disk_of and set_disk access.
   ScriptedCluster(int nodes, std::uint64_t seed, MakeNode make_node,
                   std::unique_ptr<ClusterObserver> observer, std::string disk_file);
   virtual ~ScriptedCluster() = default;
@@ -55,21 +56,22 @@ class ScriptedCluster {
   bool deliver(const NodeName& from, const NodeName& to, const std::string& type);
   bool drop(const NodeName& from, const NodeName& to, const std::string& type);
   bool duplicate(const NodeName& from, const NodeName& to, const std::string& type);
+  // Delivers messages, oldest first, until only held ones remain.
   void settle();
 
   void set_cut(const NodeName& a, const NodeName& b, bool cut);
   void set_hold(const NodeName& from, const NodeName& to, bool hold);
   void heal();
 
-  // Disks do every write at once, unless this is off; then persist_one does the oldest.
+  // Prompt disks complete every write at once. Otherwise, persist_one completes the oldest.
   void set_prompt_disks(bool prompt) { prompt_disks_ = prompt; }
   bool persist_one(const NodeName& node);
-  // `tear`: how much of the oldest write that was not done survives, to be cut anywhere.
+  // With `tear`, a random prefix of the oldest unfinished write survives.
   void crash(const NodeName& node, Random* tear = nullptr);
   void restart(const NodeName& node);
   bool is_up(const NodeName& node) const { return machines_.at(node).node != nullptr; }
 
-  // Body without msg_id; gives the msg_id.
+  // Sends a client request with a new msg_id, and returns that id.
   std::int64_t request(const std::string& client, const NodeName& node, Value::Map body);
   bool has_asked(const std::string& client) const { return last_request_.contains(client); }
   void request_again(const std::string& client, const NodeName& node);
@@ -80,13 +82,12 @@ class ScriptedCluster {
   std::vector<const Node*> nodes() const;
   const std::vector<Happening>& happenings() const { return happenings_; }
   const ClusterObserver& observer() const { return *observer_; }
-  // Sees every step from now on; not owned.
+  // Adds a second observer, which must outlive the cluster's steps.
   void watch_with(ClusterObserver& twin) { twin_ = &twin; }
   std::string disk_of(const NodeName& name) const;
   void set_disk(const NodeName& name, std::string bytes);
 
-  // Messages and timers take their course until the condition holds; false when it did not within
-  // the time.
+  // Delivers messages and fires timers until the condition holds. Returns false after `time`.
   bool run_until(std::chrono::milliseconds time, const std::function<bool()>& condition);
   // Leaves the nodes alone for 3 s, and has the observer check what must hold then.
   void come_to_rest();

@@ -1,8 +1,8 @@
-// What nodes traced, drawn by hand, and which rules of their manifest it breaks.
+// A text format for test traces, together with the manifest rules that they should violate.
 //
 //   n1 txn.vote tx=n1-1.1 participants=n1,n2     a line; lists have commas, "-" is the empty one
 //   n1 lost                       a line that nobody can read
-//   n1 start                      a new life; the first is there by itself
+//   n1 start                      a restart; the first start is implicit
 //   healed                        everything is healed
 //   later                         ten seconds have passed
 //   ----
@@ -21,10 +21,11 @@ struct TraceDrawing {
   std::vector<TraceEvent> lines;  // `event` is "healed" or "later" where `node` is empty
   std::string expected;           // "decide-alike one-outcome", "holds"
 };
-// The comments of the file are lines with a `#`. Throws std::invalid_argument for what is no line.
+// Parses a trace. `#` marks a comment line. Throws std::invalid_argument for an invalid line.
 TraceDrawing read_trace_drawing(const std::string& text);
 
-// As `expected` is written. `is_ordered`: in the order of the lines, as in a simulation.
+// Checks the rules, and returns the result in the format of `expected`. `is_ordered` means that the
+// lines are in global order, as in a simulation.
 std::string judge_trace(const std::vector<Rule>& rules, const std::vector<TraceEvent>& lines,
                         bool is_ordered);
 

@@ -1,9 +1,9 @@
-// Real machines for the tests: virtual ones that QEMU emulates (TCG, so it works wherever a program
-// runs), each with a kernel, a clock and a disk of its own.
+// VMs for tests, each with its own kernel, clock and disk. QEMU emulates them with TCG, so they
+// need no hardware support.
 //
-// They hang on a bridge in a network namespace of the test, where the control process runs as well:
-// hosts are 10.78.0.1 ... and it is 10.78.0.100. Nothing of it reaches the machine's network. All
-// start from the image that tests/vm/build_image made; what they write to their disk is dropped.
+// They are attached to a bridge in the test's network namespace, isolated from the host's network.
+// The VMs are 10.78.0.1 and up, and the control process is 10.78.0.100. All boot the image from
+// tests/vm/build_image, and their disk writes are discarded.
 #pragma once
 
 #include <sys/types.h>
@@ -31,19 +31,19 @@ class VirtualMachines {
   // The path of a hosts.toml of all machines, with `shared` in front.
   std::filesystem::path hosts_file(const std::string& shared = "");
 
-  // A shell command on a machine, by the `ssh` program.
+  // Runs a shell command on a VM through `ssh`.
   end_to_end::Result on(int machine, const std::string& command);
-  // Its standard output without the end of line; fails the test when it did not end well.
+  // Like on(), but returns the output without its trailing newline, and fails the test on an error.
   std::string ask(int machine, const std::string& command);
   void await_ssh(int machine);
 
-  // The control process, in folder().
+  // Starts the control process in folder().
   std::unique_ptr<end_to_end::Background> start_faultrig(std::vector<std::string> arguments);
   end_to_end::Result faultrig(std::vector<std::string> arguments) {
     return start_faultrig(std::move(arguments))->wait();
   }
 
-  // Empty when no machine has a table, a queue, a process or a folder of a run.
+  // Lists the firewall tables, qdiscs, processes and folders that runs have left on the VMs.
   std::string leftovers();
   std::string leftovers_on(int machine);
 
@@ -59,7 +59,7 @@ class VirtualMachines {
   std::vector<std::unique_ptr<end_to_end::Background>> emulators_;
 };
 
-// Runs `body` in a sandbox; skips the test, saying why and what to do, where there can be none.
+// Runs `body` in a sandbox. Skips the test, with the reason and a remedy, if VMs are unavailable.
 void with_vms(const std::function<void()>& body);
 
 }  // namespace faultrig::live

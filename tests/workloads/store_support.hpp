@@ -1,4 +1,4 @@
-// A whole workload in virtual time against a store in memory: what a run will do, without a run.
+// Runs a whole workload in virtual time against an in-memory store, without a cluster.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,7 @@
 
 namespace faultrig {
 
-// What a store answers to a request; no answer at all when it returns nil.
+// Returns the store's reply to a request, or nil for no reply.
 using Answer = std::function<Value(const Value& request)>;
 
 struct Ran {
@@ -20,8 +20,8 @@ struct Ran {
   History history() const { return history_from(events); }
 };
 
-// Two seconds of the main phase, then the final one. Every request takes 1 ms; in the first
-// `refuse_for` of the final phase everything is refused.
+// Runs the main phase for two seconds, and then the final phase. Every request takes 1 ms. During
+// the first `refuse_for` of the final phase, all requests are rejected.
 Ran run_against(const Answer& answer, const RunPlan& plan, Workload& workload,
                 Duration refuse_for = {});
 

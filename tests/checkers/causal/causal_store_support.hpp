@@ -26,7 +26,7 @@ enum class Resolution {
   last_delivered,  // each replica keeps what came last: causal memory, and no convergence
   stamped,         // the highest (Lamport time, replica) wins everywhere: causal convergence
 };
-// What a broken store forgets. Delivery in causal order keeps all guarantees.
+// The bug of a simulated store. Without one, it delivers in causal order and keeps all guarantees.
 enum class StoreFault {
   none,
   any_order,           // writes are delivered in any order
@@ -35,11 +35,12 @@ enum class StoreFault {
   own_write_late,      // a client's own write reaches its replica like everybody else's
 };
 
-// One replica a client. A new process takes over after an unknown outcome.
+// Returns a history of a store with one replica per client. A new process takes over after an
+// unknown outcome.
 std::vector<Operation> store_history(const StoreShape& shape, Resolution resolution,
                                      StoreFault fault, std::uint64_t seed);
 
-// 1, or 100 with FAULTRIG_LONG in the environment.
+// Returns a multiplier for test sizes: 1, or 100 if FAULTRIG_LONG is set.
 int causal_effort();
 
 }  // namespace faultrig::testing

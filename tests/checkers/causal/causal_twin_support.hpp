@@ -1,5 +1,5 @@
-// The stupid twins of the causal checker: the definitions tried out one order at a time, the bad
-// patterns straight off the paper by transitive closure, and a proof checked link by link.
+// Brute-force references for the causal checker: the definitions tried on every order, the paper's
+// bad patterns found by transitive closure, and an edge-by-edge check of a counterexample.
 #pragma once
 
 #include <span>
@@ -12,15 +12,15 @@
 
 namespace faultrig::testing {
 
-// By the bad patterns of Bouajjani, Enea, Guerraoui, Hamza (POPL 2017), and for the levels that are
-// not theirs by their formulas. For up to about 60 operations.
+// Checks the level by the bad patterns of Bouajjani, Enea, Guerraoui, Hamza (POPL 2017), or by its
+// formula if that paper does not cover it. For up to about 60 operations.
 bool holds_by_patterns(CausalLevel level, const std::vector<Operation>& operations);
 
-// By trying every order that may explain the reads. For up to about 9 operations.
+// Checks the level by trying every order that may explain the reads. For up to about 9 operations.
 bool holds_by_definition(CausalLevel level, const std::vector<Operation>& operations);
 
-// What is wrong with the evidence; empty when every link holds in these operations, the cycle is
-// closed, and no link rests on itself.
+// Returns what is wrong with the evidence. The result is empty if every edge holds in these
+// operations, the cycle is closed, and no edge's justification is circular.
 std::string flaw_of(const NotCausal& evidence, std::span<const Operation> operations);
 
 }  // namespace faultrig::testing

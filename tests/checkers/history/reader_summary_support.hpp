@@ -38,7 +38,7 @@ inline std::string reader_summary(const AnyHistory& read) {
   return text;
 }
 
-// With all repairs for pasted text. It is the message if the text is refused.
+// Uses the general reader, with all repairs for pasted text. Returns the error message on failure.
 inline std::string general_reader_summary(std::string_view text, HistoryFormat format,
                                           Keyed keyed) {
   ReadOptions options{format, keyed};

@@ -1,6 +1,6 @@
-// Random histories of an object that a test plays itself: clients begin operations, each takes
-// effect at a random instant of its interval (or, where it fails or stays unknown, perhaps not),
-// and ends. What the object does is the test's; valid by construction when it does the right thing.
+// Random histories of an object that the test implements. Each operation takes effect at a random
+// instant of its interval; failed and unknown ones may have no effect. If the object is correct,
+// the history is valid by construction.
 #pragma once
 
 #include <cstdint>
@@ -29,11 +29,12 @@ using TakeEffect = std::function<void(Operation&, Dice&)>;
 std::vector<Operation> play(const ObjectHistory& options, std::uint64_t seed, const Begin& begin,
                             const TakeEffect& take_effect);
 
-// One operation after all others have ended, by a new process.
+// Appends an operation by a new process, which starts after all others have ended.
 void append_operation(std::vector<Operation>& operations, std::string f, Value input, Value output);
 
+// Returns an invocation of `f`.
 Operation asked(std::string f, Value input = {});
-// The figure of that name; fails the test when there is none.
+// Returns the verdict's statistic with that name. Fails the test if there is none.
 std::uint64_t figure(const Verdict& verdict, const std::string& name);
 
 }  // namespace faultrig::testing

@@ -1,4 +1,4 @@
-// Random histories, and the stupid twin of the search: every order, tried one by one.
+// Random histories, and a brute-force reference for the linearizability search.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace faultrig::testing {
 
-// Small, own, and the same on every machine.
+// A small random generator (SplitMix64) that gives the same numbers on every machine.
 class Dice {
  public:
   explicit Dice(std::uint64_t seed) : state_(seed * 2 + 1) {}
@@ -30,7 +30,7 @@ struct RandomHistory {
   int values = 3;  // written values are 1 ... values; 0 is the initial one
   bool unique_values = false;
   bool with_cas = true;
-  bool with_append = false;  // kv-map words: get, put, append, cas
+  bool with_append = false;  // uses the kv-map operations: get, put, append, cas
   int unknown_percent = 0;
   int failed_percent = 0;
 };
@@ -38,7 +38,7 @@ struct RandomHistory {
 // Linearizable by construction: each operation takes effect at a random instant of its interval.
 std::vector<Operation> linearizable_history(const RandomHistory& options, std::uint64_t seed);
 
-// Results drawn at random: linearizable or not, as it happens.
+// Returns a history with random results, which may or may not be linearizable.
 std::vector<Operation> arbitrary_history(const RandomHistory& options, std::uint64_t seed);
 
 // Tries every order of every choice of unknown operations. For up to about 8 operations.

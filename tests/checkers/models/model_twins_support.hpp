@@ -1,5 +1,5 @@
-// The stupid twins of the models: plain Values, plain code, every possible outcome of a step, and
-// nothing shared with checkers/models. With random histories over their operations.
+// Naive reference implementations of the models, and random histories for them. They use plain
+// Values, enumerate every outcome of a step, and share no code with checkers/models.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,15 @@
 namespace faultrig::testing {
 
 struct ModelTwin {
-  std::string name;  // of model_catalog()
-  Value initial;     // as the checker takes it
-  Value start;       // the twin's own first state
+  std::string name;  // the name in model_catalog()
+  Value initial;     // the initial value for the checker
+  Value start;       // the reference's own initial state
   // An invocation (f and input) drawn at random.
   std::function<Operation(Dice&)> invent;
   // Results that such an operation might have, right or wrong.
   std::function<std::vector<Value>(const Operation&)> results;
-  // All states afterwards; none when the operation cannot have ended so. If its outcome is unknown,
-  // all that it may have done.
+  // Returns all possible next states, or none if the result is illegal. For an unknown outcome,
+  // that covers everything that the operation may have done.
   std::function<std::vector<Value>(const Value& state, const Operation&)> next;
 };
 
@@ -36,7 +36,7 @@ struct TwinShape {
 std::vector<Operation> random_twin_history(const ModelTwin& twin, const TwinShape& shape,
                                            std::uint64_t seed);
 
-// Every order of every choice of unknown operations, and every outcome of each.
+// Tries every order, with every subset of the unknown operations and every outcome of each.
 bool is_linearizable_by_brute_force(const ModelTwin& twin,
                                     const std::vector<Operation>& operations);
 

@@ -14,7 +14,7 @@ struct TransactionShape {
   int transactions = 4;
   int clients = 3;
   int keys = 2;
-  int accesses = 3;  // of a transaction, at most
+  int accesses = 3;  // the maximum per transaction
   bool are_lists = true;
   int unknown_percent = 10;
   int failed_percent = 0;

@@ -1,5 +1,5 @@
-// An exact simulation of the scheduler for generators, without a clock: operations take the time
-// and end as a fixed behaviour says. After Jepsen's generator test helpers.
+// A deterministic scheduler for testing generators in virtual time. A Behaviour sets each
+// operation's latency and outcome. Modeled on Jepsen's generator test helpers.
 #pragma once
 
 #include <functional>
@@ -26,7 +26,7 @@ struct Simulation {
   int workers = 2;
   bool has_nemesis = true;
   std::uint64_t seed = 45100;
-  std::size_t most_operations = 10'000;  // then it is cut off, for generators without an end
+  std::size_t most_operations = 10'000;  // stops infinite generators
 };
 
 // Everything that happened, nemesis operations included, in order.

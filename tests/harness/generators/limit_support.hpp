@@ -1,4 +1,4 @@
-// The first operations of a generator, for tests that need an end.
+// Limits a generator to its first operations, so that a test ends.
 #pragma once
 
 #include <cstdint>

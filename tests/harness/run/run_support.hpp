@@ -1,5 +1,5 @@
-// An experiment without a machine: a cluster, a driver and a fault injector in virtual time, each
-// of which a test can make go wrong.
+// Fakes for testing a run in virtual time: a cluster, a driver and a fault injector. A test can
+// make each of them fail.
 #pragma once
 
 #include <filesystem>
@@ -22,7 +22,7 @@ inline bool holds(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
-// The one clock; whoever waits moves it.
+// The shared clock. Waiting advances it.
 struct VirtualClock {
   Time now{};
 };
@@ -87,10 +87,10 @@ class FakeCluster : public Cluster,
   std::chrono::nanoseconds clock_offset(const NodeName& node) override { return offsets[node]; }
 
   std::map<NodeName, std::chrono::nanoseconds> offsets;
-  std::function<std::optional<std::string>()> look;  // into the nodes
+  std::function<std::optional<std::string>()> look;  // supplies disagreement()
   std::map<NodeName, NodeStatus> states;
   std::vector<std::string> calls;  // "start n1", "kill n1", "heal" in order
-  // Nodes reachable from then on; others at once.
+  // When each node becomes reachable. Nodes that are not listed are reachable at once.
   std::map<NodeName, Time> reachable_at;
   // Thrown by the call of that name: "start n2", "heal", "trace", "probe".
   std::map<std::string, EnvironmentError> refusals;
@@ -111,7 +111,7 @@ class FakeInjector : public FaultInjector {
   explicit FakeInjector(FakeCluster& cluster) : cluster_(cluster) {}
   Completion apply(const Invocation& operation, Time now) override;
   void heal(Time now) override;
-  // Starts what is down in the core; the faults stay open.
+  // Restarts the nodes of `core` that are down. The faults stay active.
   void heal_within(const std::vector<std::string>& core, Time now) override;
   const std::vector<FaultRecord>& records() const override { return records_; }
   std::optional<EnvironmentError> refusal;  // thrown by the next apply
@@ -140,7 +140,7 @@ struct FakeExperiment {
   RunRecord run();
   std::string file(const std::string& name) const;  // its text
   bool called(const std::string& call) const;
-  // Among the calls of the cluster; their number where it never came.
+  // Returns the index of `call` in cluster.calls, or their count if it was never made.
   std::ptrdiff_t place_of_call(const std::string& call) const;
   History history() const;
 

@@ -21,12 +21,12 @@ class PipedAgent {
              const std::string& table, const std::string& marker,
              const std::vector<std::string>& flags = {});
   ~PipedAgent();  // hangs up and waits
-  // The answer; fails the test when none comes.
+  // Sends a request and returns the reply. Fails the test if there is none.
   AgentMessage ask(const AgentMessage& request);
   void send(const std::string& bytes);
   std::optional<AgentMessage> receive();
   void hang_up() { to_agent_.reset(); }
-  int wait();  // the exit code of what was started, once it has ended
+  int wait();  // waits for the started process, and returns its exit code
   pid_t watcher() const { return watcher_; }
   pid_t agent() const;  // the process that serves
 

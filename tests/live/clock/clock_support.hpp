@@ -1,4 +1,4 @@
-// A node with a clock of its own, and what a program in it says of that clock.
+// Runs a probe program on a node with its own clock, and reads what the probe observes.
 #pragma once
 
 #include <optional>
@@ -11,19 +11,19 @@
 
 namespace faultrig::live {
 
-// Inside the sandbox.
+// Must be used inside the sandbox.
 class ClockRig {
  public:
   explicit ClockRig(std::vector<std::string> command);
   void start() { server.start(program); }
 
   std::string output() const;
-  // What the probe said last: by how many milliseconds its wall clock has moved. Empty before it
-  // has said anything.
+  // Returns the wall clock offset that the probe printed last, in milliseconds, or nullopt if it
+  // has printed none.
   std::optional<long> last_said() const;
-  // The probe says (at some time) what lies between, in milliseconds.
+  // Waits until the probe prints an offset in this range, in milliseconds.
   bool await_said(long least, long most) const;
-  // A line of the output that is no number; empty when there is none.
+  // Returns an output line that is not a number, or an empty string.
   std::string complaint() const;
 
   ScratchFolder folder;
@@ -33,7 +33,7 @@ class ClockRig {
   NodeProgram program;
 };
 
-// The same where waits are trapped.
+// A ClockRig that also traps the program's timed waits.
 class TrapRig : public ClockRig {
  public:
   explicit TrapRig(std::vector<std::string> command) : ClockRig(std::move(command)) {
@@ -41,8 +41,8 @@ class TrapRig : public ClockRig {
   }
 };
 
-// A probe as the build made it, of tests/live/clock/probes; empty when this machine has not what it
-// takes.
+// Returns the path of a built probe from tests/live/clock/probes, or an empty string if this host
+// cannot build it.
 std::string built_probe(const std::string& name);
 // The path of a probe that needs no building.
 std::string probe_source(const std::string& name);

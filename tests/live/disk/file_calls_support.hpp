@@ -1,5 +1,5 @@
-// What programs do with files, call by call, as public test suites of file systems group it. Each
-// group says what came of its calls, so that two folders can be compared.
+// Sequences of file system calls, grouped as in public file system test suites. Each group logs its
+// results, so that the behavior of two folders can be compared.
 #pragma once
 
 #include <sys/types.h>
@@ -11,13 +11,13 @@
 
 namespace faultrig::live {
 
-// One line a call: its name, and its result or the name of its error.
+// One line per call: its name, and its result or the name of its error.
 class CallLog {
  public:
   // Returns the result.
   std::int64_t note(const std::string& call, std::int64_t result);
   void say(const std::string& line) { lines_.push_back(line); }
-  // Kind, mode, links, owner and size of a name, and what a file holds.
+  // Logs a path's type, mode, link count, owner and size, and a file's contents.
   void look(const std::string& name);
   void look(int file);
   const std::vector<std::string>& lines() const { return lines_; }
@@ -28,11 +28,11 @@ class CallLog {
 
 struct CallGroup {
   std::string name;
-  std::function<void(CallLog&)> make;  // in the folder where this process stands
+  std::function<void(CallLog&)> make;  // makes the calls in the working directory
 };
 const std::vector<CallGroup>& call_groups();
 
-// Many calls in an order by chance, on a few names and open files.
+// Makes many calls in random order, on a few paths and open files.
 void make_calls(CallLog& log, std::uint64_t seed);
 
 }  // namespace faultrig::live

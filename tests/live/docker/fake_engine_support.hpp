@@ -1,4 +1,4 @@
-// A unix socket that answers what a test says: an engine for the tests of its client.
+// A fake Docker engine on a unix socket, with scripted responses, for testing the engine client.
 #pragma once
 
 #include <functional>
@@ -34,9 +34,9 @@ class FakeEngine {
   std::thread thread_;
 };
 
-// A whole answer with that body.
+// Returns a complete HTTP response.
 std::string http_answer(const std::string& status, const std::string& body);
-// Answers the question for the version, everything else by `answer`.
+// Wraps `answer` in a handler that also answers the version request.
 FakeEngine::Answer with_version(FakeEngine::Answer answer);
 
 }  // namespace faultrig::live

@@ -1,4 +1,4 @@
-// What tests ask of the counters of a link.
+// A summary of a link's packet counters, for tests.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,7 @@
 
 namespace faultrig {
 
-// Every packet that a rule interfered with.
+// Returns how often a link rule interfered with a packet.
 inline std::uint64_t touched(const LinkCounters& counters) {
   return counters.dropped_by_cut + counters.rejected + counters.lost + counters.dropped_by_queue +
          counters.jammed + counters.delayed + counters.duplicated + counters.reordered +

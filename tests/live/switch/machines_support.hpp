@@ -37,14 +37,14 @@ class Machines {
   Descriptor udp_socket(int machine, std::uint16_t port);
   void send_to(const Descriptor& socket, int machine, std::uint16_t port, const std::string& text);
 
-  // Connected, so that it hears of refusals.
+  // Returns a connected UDP socket, which receives ICMP errors.
   Descriptor connected_udp(int from, int to, std::uint16_t port);
   void take_device_down(int machine);
 
   Descriptor listen_tcp(int machine, std::uint16_t port);
   // Begins to connect, without waiting.
   Descriptor start_connect(int from, int to, std::uint16_t port);
-  // Throws what went wrong when the connection is not there within the guard.
+  // Connects, or throws if that fails or takes longer than deadlock_guard.
   Descriptor connect_tcp(int from, int to, std::uint16_t port);
 
  private:
@@ -56,13 +56,13 @@ bool wait_readable(const Descriptor& socket, std::chrono::milliseconds patience 
 // 0, or the error with which the connection attempt ended; ETIMEDOUT after `patience`.
 int connect_result(const Descriptor& socket, std::chrono::milliseconds patience = deadlock_guard);
 Descriptor accept_tcp(const Descriptor& listener);
-// The next datagram, or what a stream has now; waits for it. Empty after the guard.
+// Waits for the next datagram or stream data. Returns an empty string after deadlock_guard.
 std::string receive(const Descriptor& socket);
 // Exactly `size` bytes of a stream.
 std::string receive_bytes(const Descriptor& socket, std::size_t size);
 void send_all(const Descriptor& socket, const std::string& text);
 
-// Waits until `condition`, looking again and again; false after the guard.
+// Polls until `condition` holds. Returns false after deadlock_guard.
 template <typename Condition>
 bool eventually(const Condition& condition) {
   const auto end = std::chrono::steady_clock::now() + deadlock_guard;

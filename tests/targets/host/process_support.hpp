@@ -24,7 +24,7 @@ class Process {
   Process(Process&& other) noexcept;
   Process& operator=(Process&&) = delete;
   void signal(int number);
-  // "exit 0", "signal 9".
+  // Waits for the process, and returns a text such as "exit 0" or "signal 9".
   std::string wait();
 
  private:
@@ -64,9 +64,9 @@ class LineClient {
   LineClient(const LineClient&) = delete;
   LineClient& operator=(const LineClient&) = delete;
   void send_raw(const std::string& bytes);
-  // Nothing when the connection ended or nothing came in time.
+  // Returns nullopt if the connection ends or the wait times out.
   std::optional<std::string> read_line();
-  // One request, one answer; nil when there was none.
+  // Sends a request and returns the reply, or nil if there is none.
   Value ask(Value::Map body);
 
  private:

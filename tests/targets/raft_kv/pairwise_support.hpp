@@ -1,6 +1,6 @@
-// The stupid twins of log matching and leader completeness: every pair of logs entry by entry, and
-// every committed entry looked for in every leader, after every step. They say what the paper's
-// Figure 3 says and nothing else, so the incremental watches are compared with them.
+// Brute-force references for Log Matching and Leader Completeness, straight from Figure 3 of the
+// paper. After every step they compare all pairs of logs, and look for every committed entry in
+// every leader. The incremental invariants are tested against them.
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// Messages between nodes as they stand on the wire.
+// Converts peer messages to and from their wire format.
 #pragma once
 
 #include <optional>

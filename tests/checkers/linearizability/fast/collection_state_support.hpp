@@ -1,4 +1,4 @@
-// The states of a collection, spelled out: what went in and did not come out, oldest first.
+// The explicit state of a collection: its current elements, oldest first.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Collections for the tests of the polynomial procedures: the sequential objects once more, random
-// histories of them, and the stupid twin that tries every order.
+// Support for testing the polynomial-time checkers of collections: independent sequential models,
+// random histories, and a brute-force reference that tries every order.
 #pragma once
 
 #include <cstdint>
@@ -38,16 +38,16 @@ class CollectionHistory {
   std::deque<std::vector<std::uint32_t>> owned_;  // a deque: spans stay where they point
 };
 
-// One operation a line, for messages.
+// Formats one operation per line, for failure messages.
 std::string describe(const CollectionHistory& history);
 
 struct RandomCollection {
   Collection collection = Collection::fifo_queue;
   int operations = 7;
   int clients = 3;
-  int mutations = 0;  // each turns something: results swapped, intervals shifted, answers lost ...
+  int mutations = 0;  // random edits, such as swapped results, shifted intervals or lost replies
   int unknown_percent = 0;
-  bool lose_removals = true;  // may a mutation or chance make a removal unknown?
+  bool lose_removals = true;  // whether a removal may have an unknown outcome
   bool repeat_values = false;
   int inserts_of_ten = 5;
   int reads_every = 3;  // list, set_reads: one operation in so many is a read; 0: none
@@ -57,23 +57,24 @@ struct RandomCollection {
 // where its outcome is unknown), but for the mutations.
 CollectionHistory random_collection(const RandomCollection& options, std::uint64_t seed);
 
-// Values put in and taken out at random instants, whatever the collection, with intervals that
-// reach some way around; some sightings of emptiness. Contradictions among many values show here.
+// Returns a history in which values are inserted and removed at random instants, regardless of the
+// collection's order, and some operations find it empty. This yields violations that involve many
+// values.
 CollectionHistory random_lives(std::uint64_t seed);
 
 // Tries every order; unknown operations may never happen, and an unknown removal takes anything.
 // For up to a dozen operations.
 bool has_legal_order(Collection collection, const CollectionHistory& history);
 
-// Empty when the order is legal, complete and keeps real time; otherwise what is wrong with it.
+// Returns what is wrong with the order, or nothing if it is legal, complete and respects real time.
 std::string flaw_of_order(Collection collection, const CollectionHistory& history,
                           const std::vector<std::uint32_t>& order);
 
-// The contradiction as a history of its own (FastVerdict::contradiction says how).
+// Extracts a counterexample as a history of its own (see FastVerdict::contradiction).
 CollectionHistory part_of(const CollectionHistory& history,
                           const std::vector<std::uint32_t>& positions);
 
-// 1, or more with FAULTRIG_LONG=1 in the environment.
+// Returns a multiplier for test sizes: 1, or more with FAULTRIG_LONG=1.
 int effort();
 
 }  // namespace faultrig::testing

@@ -1,4 +1,4 @@
-// What trapped.cpp needs to say what is wrong, to name times and to wait until them.
+// Helpers for trapped.cpp: reporting failures, computing deadlines and waiting for them.
 #pragma once
 
 #include <pthread.h>
@@ -43,7 +43,7 @@ void* bad_address() {
   return page;
 }
 
-// The kernel has put the thread to sleep.
+// Waits until the thread is sleeping in the kernel.
 void await_asleep(pid_t thread) {
   const std::string path = "/proc/self/task/" + std::to_string(thread) + "/stat";
   while (true) {
