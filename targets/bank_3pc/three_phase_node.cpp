@@ -1,10 +1,17 @@
-// A bank with three-phase commit. All nodes take part in each transfer. When all have voted yes,
-// the coordinator has a majority lean towards commit, and only then commits. So a majority can
-// always end a transaction without it: a node that has waited too long asks how far the others are,
-// goes on with the latest leaning or else with abort, and has a majority lean that way first.
+// A bank with quorum-based three-phase commit. All nodes participate in each transfer. Once all
+// have voted yes, the coordinator pre-commits on a majority, and then commits. So a majority can
+// always terminate without it: a node that times out collects the others' states, adopts the latest
+// pre-commit or pre-abort (abort if there is none), and brings a majority to that state first.
 //
-// A yes sets the money aside. A read asks all nodes, and again until they have committed the same
+// A yes vote reserves the money. A read polls all nodes until they have committed the same
 // transactions.
+//
+// Messages:
+// - ask -> voted: the vote request for a transfer
+// - lean -> leaned: pre-commit or pre-abort
+// - decided: the outcome
+// - elect -> elected: a new coordinator collects the participants' states
+// - look -> looked: the balances for a read
 //
 // Source: Skeen, "Nonblocking Commit Protocols" (1981) and "A Quorum-Based Commit Protocol" (1982);
 // numbered attempts: Keidar and Dolev, "Increasing the Resilience of Atomic Commit, at No
@@ -24,14 +31,6 @@
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::bank_3pc {
-
-// What bank_3pc nodes say to each other and write to their disks.
-//
-//   ask -> voted           a transfer; whether a node can do its part
-//   lean -> leaned         pre-commit or pre-abort: the outcome that a coordinator is after
-//   decided                the outcome
-//   elect -> elected       another node ends the transaction; how far each has come
-//   look -> looked         balances for a read
 
 using TxId = std::int64_t;
 // 0 is that of the first coordinator; a higher one, modulo the number of nodes, names another.
@@ -158,113 +157,6 @@ constexpr std::chrono::milliseconds timeout(600);  // with a read
 
 }  // namespace
 
-// A node that brings a transaction to its end: the one that the client has asked, or any other that
-// has waited too long.
-
-// The round that the answer belongs to, if it still waits for such.
-ThreePhaseNode::Round* ThreePhaseNode::count(Place from, TxId tx, Attempt attempt,
-                                             Round::Phase phase) {
-  const auto at = rounds_.find(tx);
-  if (at == rounds_.end() || at->second.attempt != attempt || at->second.phase != phase) {
-    return nullptr;
-  }
-  at->second.answered.insert(from);
-  return &at->second;
-}
-
-void ThreePhaseNode::handle(Place from, const Voted& voted) {
-  Round* round = count(from, voted.number, 0, Round::Phase::voting);
-  if (round == nullptr || std::ssize(round->answered) < cluster_size()) return;
-  if (bugs_.has(Bug::tpc3_skip_precommit)) return decide(voted.number, true);
-  go_for(voted.number, *round, true);
-}
-
-void ThreePhaseNode::go_for(TxId tx, Round& round, bool commits) {
-  round.phase = Round::Phase::leaning;
-  round.latest = Lean{tx, round.attempt, commits};
-  round.answered.clear();
-  post_to_all(*round.latest);
-}
-
-void ThreePhaseNode::handle(Place from, const Leaned& leaned) {
-  const Round* round = count(from, leaned.tx, leaned.attempt, Round::Phase::leaning);
-  if (round != nullptr && is_majority(*round)) decide(leaned.tx, round->latest->commits);
-}
-
-void ThreePhaseNode::decide(TxId tx, bool commits) {
-  handle(place(), Decided{tx, 0, commits});
-  post_to_all(Decided{tx, 0, commits});
-}
-
-// --- without the first coordinator ---
-
-void ThreePhaseNode::take_over(TxId tx, Doubt& doubt) {
-  // Attempts that it has not heard of are passed by in time, since each try skips more.
-  const Elect elect{tx,
-                    (doubt.promised / cluster_size() + ++doubt.tries) * cluster_size() + place()};
-  rounds_[tx] = {Round::Phase::electing, elect.attempt, now()};
-  keep(elect);
-  post_to_all(elect);
-}
-
-void ThreePhaseNode::handle(Place from, const Elected& elected) {
-  Round* round = count(from, elected.by.tx, elected.by.attempt, Round::Phase::electing);
-  if (round == nullptr) return;
-  if (elected.last && (!round->latest || elected.last->attempt > round->latest->attempt)) {
-    round->latest = elected.last;
-  }
-  if (is_majority(*round)) go_for(elected.by.tx, *round, round->latest && round->latest->commits);
-}
-
-void ThreePhaseNode::on_timer(TimerId) {
-  set_timer(tick, tick_ms);
-  std::erase_if(reads_, [this](const auto& entry) {
-    if (now() - entry.second.began < timeout) return false;
-    decline(entry.second.client, ErrorCode::temporarily_unavailable, "a node is away or in doubt");
-    return true;
-  });
-  std::map<TxId, bool> ended;
-  for (const auto& [tx, round] : rounds_) {
-    if (now() - round.began < std::chrono::milliseconds(config_.vote_ms)) continue;
-    // Only this node could have begun to lean towards commit.
-    if (round.phase == Round::Phase::voting) ended[tx] = bugs_.has(Bug::tpc3_timeout_is_yes);
-    if (round.phase == Round::Phase::electing && bugs_.has(Bug::tpc3_no_quorum_termination)) {
-      ended[tx] = round.latest && round.latest->commits;
-    }
-  }
-  const NodeTime wait = std::chrono::milliseconds(config_.doubt_ms);
-  for (auto& [tx, doubt] : doubts_) {
-    if (ended.contains(tx) || (doubt.due && now() < *doubt.due)) continue;
-    if (doubt.due && bugs_.has(Bug::tpc3_partition_split)) {
-      ended[tx] = doubt.last.has_value();
-    } else if (doubt.due) {
-      take_over(tx, doubt);
-    }
-    // The first coordinator gives its own round longer.
-    const bool is_first = clients_.contains(tx) && doubt.tries == 0;
-    doubt.due = now() + (is_first ? 4 * wait : rng_.between(wait, 2 * wait));
-  }
-  for (const auto& [tx, commits] : ended) decide(tx, commits);
-}
-
-// bank_3pc for a simulation (harness/node/simulated_target.hpp).
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<ThreePhaseNode>("bank_3pc", config_options(), bugs_named);
-  expect_order<Config>(
-      target, config_options(),
-      {"vote_ms", &Config::vote_ms, "doubt_ms", &Config::doubt_ms,
-       "participants would take over from a coordinator that still collects votes"});
-  target.check = [check_order = target.check](const NodeSettings& settings,
-                                              const Surroundings& around) {
-    check_order(settings, around);
-    check_accounts(Accounts::of(config_from(settings, config_options(), "bank_3pc")), settings,
-                   around);
-  };
-  return target;
-}
-
 void ThreePhaseNode::on_start(const Start& start) {
   balances_ = Accounts::of(config_).first_balances(place(), cluster_size());
   rng_ = replay(start);
@@ -376,6 +268,112 @@ void ThreePhaseNode::handle(Place from, const Looked& looked) {
     all.insert(part.balances.begin(), part.balances.end());
   }
   reply(read.client, balances_body(all));
+}
+
+// --- the coordinator: the client's node, or any participant that has timed out ---
+
+// The round that the answer belongs to, if it still waits for such.
+ThreePhaseNode::Round* ThreePhaseNode::count(Place from, TxId tx, Attempt attempt,
+                                             Round::Phase phase) {
+  const auto at = rounds_.find(tx);
+  if (at == rounds_.end() || at->second.attempt != attempt || at->second.phase != phase) {
+    return nullptr;
+  }
+  at->second.answered.insert(from);
+  return &at->second;
+}
+
+void ThreePhaseNode::handle(Place from, const Voted& voted) {
+  Round* round = count(from, voted.number, 0, Round::Phase::voting);
+  if (round == nullptr || std::ssize(round->answered) < cluster_size()) return;
+  if (bugs_.has(Bug::tpc3_skip_precommit)) return decide(voted.number, true);
+  go_for(voted.number, *round, true);
+}
+
+void ThreePhaseNode::go_for(TxId tx, Round& round, bool commits) {
+  round.phase = Round::Phase::leaning;
+  round.latest = Lean{tx, round.attempt, commits};
+  round.answered.clear();
+  post_to_all(*round.latest);
+}
+
+void ThreePhaseNode::handle(Place from, const Leaned& leaned) {
+  const Round* round = count(from, leaned.tx, leaned.attempt, Round::Phase::leaning);
+  if (round != nullptr && is_majority(*round)) decide(leaned.tx, round->latest->commits);
+}
+
+void ThreePhaseNode::decide(TxId tx, bool commits) {
+  handle(place(), Decided{tx, 0, commits});
+  post_to_all(Decided{tx, 0, commits});
+}
+
+// --- without the first coordinator ---
+
+void ThreePhaseNode::take_over(TxId tx, Doubt& doubt) {
+  // Attempts that it has not heard of are passed by in time, since each try skips more.
+  const Elect elect{tx,
+                    (doubt.promised / cluster_size() + ++doubt.tries) * cluster_size() + place()};
+  rounds_[tx] = {Round::Phase::electing, elect.attempt, now()};
+  keep(elect);
+  post_to_all(elect);
+}
+
+void ThreePhaseNode::handle(Place from, const Elected& elected) {
+  Round* round = count(from, elected.by.tx, elected.by.attempt, Round::Phase::electing);
+  if (round == nullptr) return;
+  if (elected.last && (!round->latest || elected.last->attempt > round->latest->attempt)) {
+    round->latest = elected.last;
+  }
+  if (is_majority(*round)) go_for(elected.by.tx, *round, round->latest && round->latest->commits);
+}
+
+void ThreePhaseNode::on_timer(TimerId) {
+  set_timer(tick, tick_ms);
+  std::erase_if(reads_, [this](const auto& entry) {
+    if (now() - entry.second.began < timeout) return false;
+    decline(entry.second.client, ErrorCode::temporarily_unavailable, "a node is away or in doubt");
+    return true;
+  });
+  std::map<TxId, bool> ended;
+  for (const auto& [tx, round] : rounds_) {
+    if (now() - round.began < std::chrono::milliseconds(config_.vote_ms)) continue;
+    // Only this node could have begun to lean towards commit.
+    if (round.phase == Round::Phase::voting) ended[tx] = bugs_.has(Bug::tpc3_timeout_is_yes);
+    if (round.phase == Round::Phase::electing && bugs_.has(Bug::tpc3_no_quorum_termination)) {
+      ended[tx] = round.latest && round.latest->commits;
+    }
+  }
+  const NodeTime wait = std::chrono::milliseconds(config_.doubt_ms);
+  for (auto& [tx, doubt] : doubts_) {
+    if (ended.contains(tx) || (doubt.due && now() < *doubt.due)) continue;
+    if (doubt.due && bugs_.has(Bug::tpc3_partition_split)) {
+      ended[tx] = doubt.last.has_value();
+    } else if (doubt.due) {
+      take_over(tx, doubt);
+    }
+    // The first coordinator gives its own round longer.
+    const bool is_first = clients_.contains(tx) && doubt.tries == 0;
+    doubt.due = now() + (is_first ? 4 * wait : rng_.between(wait, 2 * wait));
+  }
+  for (const auto& [tx, commits] : ended) decide(tx, commits);
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<ThreePhaseNode>("bank_3pc", config_options(), bugs_named);
+  expect_order<Config>(
+      target, config_options(),
+      {"vote_ms", &Config::vote_ms, "doubt_ms", &Config::doubt_ms,
+       "participants would take over from a coordinator that still collects votes"});
+  target.check = [check_order = target.check](const NodeSettings& settings,
+                                              const Surroundings& around) {
+    check_order(settings, around);
+    check_accounts(Accounts::of(config_from(settings, config_options(), "bank_3pc")), settings,
+                   around);
+  };
+  return target;
 }
 
 }  // namespace faultrig::bank_3pc

@@ -1,9 +1,11 @@
-// A store of events, and views of it. A command names the version of the stream that it was decided
-// on, and is refused when there is a newer one. The first node has the events; every node makes a
-// view of its own of them, which it saves together with the position that it has come to. So a view
-// may be behind, but it is always what the stream was at some version.
+// An event store with projections (event sourcing and CQRS). A command names the stream version
+// that it expects, and is rejected if there is a newer one. The first node stores the events. Every
+// node builds its own projection and saves it together with its position. A projection may lag, but
+// always matches some version of the stream. A client that has seen a version can wait for one that
+// is at least as new.
 //
-// A client that has seen a version asks for one that is at least as new, and waits for it.
+// Commands are forwarded to the store (targets/kit/handed_on.hpp). A node sends `fetch` and gets
+// the events after its position as `feed`.
 //
 // Source: Young, "CQRS Documents" (2010); Helland, "Immutability Changes Everything" (2015).
 #include <fmt/format.h>
@@ -25,11 +27,6 @@
 #include "targets/kit/handed_on.hpp"
 
 namespace faultrig::events {
-
-// What nodes of events say to each other and write to their disks. Commands go to the store as
-// handed_on, and come back as handed_back (targets/kit/handed_on.hpp).
-//
-//   fetch -> feed    events behind a position, in their order
 
 struct Event {
   static constexpr std::string_view type = "event";
@@ -129,57 +126,6 @@ constexpr std::size_t max_fed = 100;  // events in one message
 
 }  // namespace
 
-// The view that a node makes of all events.
-
-// The network may repeat a feed, and one that an earlier life has asked for may begin too late.
-void EventNode::handle(Place, const Feed& feed) {
-  if (feed.behind > fetched_) return;
-  for (const Event& event : feed.events) {
-    if (event.position <= fetched_ && !bugs_.has(Bug::es_not_idempotent)) continue;
-    queue_.push_back(event);
-    fetched_ = std::max(fetched_, event.position);
-  }
-  if (bugs_.has(Bug::es_checkpoint_before_apply)) save(fetched_);
-}
-
-void EventNode::project() {
-  if (queue_.empty()) return;
-  if (bugs_.has(Bug::es_out_of_order)) std::ranges::reverse(queue_);
-  for (const Event& event : std::exchange(queue_, {})) {
-    Row& row = rows_[event.stream];
-    row.version = std::max(row.version, event.version);
-    row.sum += event.amount;
-    row.last = event.amount;
-    applied_ = std::max(applied_, event.position);
-    ++count_;
-  }
-  save(bugs_.has(Bug::es_checkpoint_is_count) ? count_ : applied_);
-}
-
-// Rows and position in one write: a crash leaves both as they were, or neither.
-void EventNode::save(std::int64_t position) { add(Saved{position, rows_}); }
-
-void EventNode::answer_readers() {
-  const NodeTime late = now() - std::chrono::milliseconds(config_.request_ms);
-  std::erase_if(readers_, [&](const Reader& reader) {
-    const Row row = rows_[reader.stream];
-    if (row.version >= reader.version || bugs_.has(Bug::es_stale_view)) {
-      answer(reader.message,
-             {{"type", "view_ok"}, {"last", row.last}, {"sum", row.sum}, {"version", row.version}});
-      return true;
-    }
-    if (reader.since > late) return false;
-    refuse(reader.message, ErrorCode::temporarily_unavailable, "the view is behind");
-    return true;
-  });
-}
-
-// events for a simulation (harness/node/simulated_target.hpp).
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<EventNode>("events", config_options(), bugs_named);
-}
-
 std::string EventNode::describe() const {
   return fmt::format("{} events, view up to {}", events_.size(), applied_);
 }
@@ -272,6 +218,57 @@ void EventNode::handle(Place from, const Fetch& fetch) {
   for (; next != events_.end() && feed.events.size() < max_fed; ++next)
     feed.events.push_back(*next);
   if (!feed.events.empty()) tell(from, feed);
+}
+
+// --- the projection ---
+
+// The network may repeat a feed, and one that an earlier life has asked for may begin too late.
+void EventNode::handle(Place, const Feed& feed) {
+  if (feed.behind > fetched_) return;
+  for (const Event& event : feed.events) {
+    if (event.position <= fetched_ && !bugs_.has(Bug::es_not_idempotent)) continue;
+    queue_.push_back(event);
+    fetched_ = std::max(fetched_, event.position);
+  }
+  if (bugs_.has(Bug::es_checkpoint_before_apply)) save(fetched_);
+}
+
+void EventNode::project() {
+  if (queue_.empty()) return;
+  if (bugs_.has(Bug::es_out_of_order)) std::ranges::reverse(queue_);
+  for (const Event& event : std::exchange(queue_, {})) {
+    Row& row = rows_[event.stream];
+    row.version = std::max(row.version, event.version);
+    row.sum += event.amount;
+    row.last = event.amount;
+    applied_ = std::max(applied_, event.position);
+    ++count_;
+  }
+  save(bugs_.has(Bug::es_checkpoint_is_count) ? count_ : applied_);
+}
+
+// Rows and position in one write: a crash leaves both as they were, or neither.
+void EventNode::save(std::int64_t position) { add(Saved{position, rows_}); }
+
+void EventNode::answer_readers() {
+  const NodeTime late = now() - std::chrono::milliseconds(config_.request_ms);
+  std::erase_if(readers_, [&](const Reader& reader) {
+    const Row row = rows_[reader.stream];
+    if (row.version >= reader.version || bugs_.has(Bug::es_stale_view)) {
+      answer(reader.message,
+             {{"type", "view_ok"}, {"last", row.last}, {"sum", row.sum}, {"version", row.version}});
+      return true;
+    }
+    if (reader.since > late) return false;
+    refuse(reader.message, ErrorCode::temporarily_unavailable, "the view is behind");
+    return true;
+  });
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<EventNode>("events", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::events

@@ -1,11 +1,14 @@
-// Files on one server, and nodes that keep copies of what they have read. A copy comes with a
-// lease: while that lasts, the node answers reads alone, and the server changes the file only after
-// the node has said that it has forgotten it. If the node does not answer, the server waits until
-// the lease is over. So nobody reads what was replaced.
+// A file server and caches that are kept consistent by leases. While a node holds a lease, it
+// serves reads from its cache. Before a write, the server recalls the file's leases, and waits
+// until each holder has invalidated its copy or the lease has expired. So no read is stale.
 //
-// A node uses half of the lease, from the moment at which it asked: clocks may run up to twice as
-// fast as others. A server that has started again has forgotten who has copies, and waits for as
-// long as a lease lasts before it changes anything.
+// A holder uses only half of the lease term, counted from its request, because one clock may run
+// twice as fast as another. A restarted server has forgotten the holders, so it delays writes for
+// one full term.
+//
+// Requests are forwarded to the server (targets/kit/handed_on.hpp). The other messages are:
+// - grant: a file's contents, with a lease
+// - recall -> forgotten: invalidates a cached copy
 //
 // Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File
 // Cache Consistency" (1989); Howard et al., "Scale and Performance in a Distributed File System"
@@ -29,12 +32,6 @@
 #include "targets/kit/registers.hpp"
 
 namespace faultrig::file_cache {
-
-// What file_cache nodes say to each other and write to their disks. What clients ask goes to the
-// server as handed_on; the result of a write comes as handed_back (targets/kit/handed_on.hpp).
-//
-//   grant                  the content of a file, which may be kept for a while
-//   recall -> forgotten    it is about to change
 
 struct Grant {
   static constexpr std::string_view type = "grant";
@@ -122,69 +119,6 @@ constexpr TimerId tick = 1;
 
 }  // namespace
 
-// The node that has the files.
-
-void CacheNode::handle(Place from, const HandedOn& request) {
-  const Value* const name = request.body.find("key");
-  if (place() != server || name == nullptr || !requests_.insert(request.number).second) return;
-  File& file = files_[*name];
-  file.jobs.push_back({from, request});
-  go_on(*name, file);
-}
-
-void CacheNode::handle(Place from, const Forgotten& forgotten) {
-  const auto file = files_.find(forgotten.file);
-  if (file == files_.end() || forgotten.version != file->second.version) return;
-  file->second.leases.erase(from);
-  go_on(file->first, file->second);
-}
-
-// Whether nobody reads an old copy any more. Asks for those that are still there.
-bool CacheNode::may_write(const Value& name, File& file) {
-  const NodeTime lease = std::chrono::milliseconds(config_.lease_ms);
-  if (now() - begun_ < lease && !bugs_.has(Bug::fc_restart_forgets_leases)) return false;
-  std::erase_if(file.leases, [&](const auto& entry) { return entry.second <= now(); });
-  for (const auto& [node, until] : file.leases) send(node, Recall{name, file.version});
-  return file.leases.empty() || bugs_.has(Bug::fc_write_does_not_wait);
-}
-
-void CacheNode::go_on(const Value& name, File& file) {
-  while (!file.jobs.empty() && !file.is_writing) {
-    const Job job = file.jobs.front();
-    const HandedOn& request = job.request;
-    if (request.body.string_or("type", "") != "read") {
-      if (!may_write(name, file)) return;
-      file.is_writing = true;
-      return add(request, job.asked_by);
-    }
-    file.jobs.pop_front();
-    const Value content(carry_out(contents_, request.body));
-    if (job.asked_by == place()) {  // it needs no copy
-      handle(place(), HandedBack{request.number, content});
-      continue;
-    }
-    file.leases[job.asked_by] = now() + std::chrono::milliseconds(config_.lease_ms);
-    send(job.asked_by, Grant{request.number, name, file.version, content});
-  }
-}
-
-void CacheNode::on_safe(const Written& written, Place asked_by) {
-  const Value name = *written.body.find("key");
-  File& file = files_[name];
-  const HandedBack back{written.number, Value(carry_out(contents_, written.body))};
-  ++file.version;
-  file.is_writing = false;
-  file.jobs.pop_front();
-  tell(asked_by, back);
-  go_on(name, file);
-}
-
-// file_cache for a simulation (harness/node/simulated_target.hpp).
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<CacheNode>("file_cache", config_options(), bugs_named);
-}
-
 std::string CacheNode::describe() const {
   return fmt::format("{} copies, {} files", copies_.size(), contents_.size());
 }
@@ -258,6 +192,69 @@ void CacheNode::handle(Place from, const Recall& recall) {
   version = std::max(version, recall.version);
   copies_.erase(recall.file);
   send(from, Forgotten{recall.file, recall.version});
+}
+
+// --- the server ---
+
+void CacheNode::handle(Place from, const HandedOn& request) {
+  const Value* const name = request.body.find("key");
+  if (place() != server || name == nullptr || !requests_.insert(request.number).second) return;
+  File& file = files_[*name];
+  file.jobs.push_back({from, request});
+  go_on(*name, file);
+}
+
+void CacheNode::handle(Place from, const Forgotten& forgotten) {
+  const auto file = files_.find(forgotten.file);
+  if (file == files_.end() || forgotten.version != file->second.version) return;
+  file->second.leases.erase(from);
+  go_on(file->first, file->second);
+}
+
+// Whether nobody reads an old copy any more. Asks for those that are still there.
+bool CacheNode::may_write(const Value& name, File& file) {
+  const NodeTime lease = std::chrono::milliseconds(config_.lease_ms);
+  if (now() - begun_ < lease && !bugs_.has(Bug::fc_restart_forgets_leases)) return false;
+  std::erase_if(file.leases, [&](const auto& entry) { return entry.second <= now(); });
+  for (const auto& [node, until] : file.leases) send(node, Recall{name, file.version});
+  return file.leases.empty() || bugs_.has(Bug::fc_write_does_not_wait);
+}
+
+void CacheNode::go_on(const Value& name, File& file) {
+  while (!file.jobs.empty() && !file.is_writing) {
+    const Job job = file.jobs.front();
+    const HandedOn& request = job.request;
+    if (request.body.string_or("type", "") != "read") {
+      if (!may_write(name, file)) return;
+      file.is_writing = true;
+      return add(request, job.asked_by);
+    }
+    file.jobs.pop_front();
+    const Value content(carry_out(contents_, request.body));
+    if (job.asked_by == place()) {  // it needs no copy
+      handle(place(), HandedBack{request.number, content});
+      continue;
+    }
+    file.leases[job.asked_by] = now() + std::chrono::milliseconds(config_.lease_ms);
+    send(job.asked_by, Grant{request.number, name, file.version, content});
+  }
+}
+
+void CacheNode::on_safe(const Written& written, Place asked_by) {
+  const Value name = *written.body.find("key");
+  File& file = files_[name];
+  const HandedBack back{written.number, Value(carry_out(contents_, written.body))};
+  ++file.version;
+  file.is_writing = false;
+  file.jobs.pop_front();
+  tell(asked_by, back);
+  go_on(name, file);
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<CacheNode>("file_cache", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::file_cache

@@ -1,10 +1,20 @@
-// A key-value store on chained HotStuff: of 3f + 1 nodes f may lie. In each view a leader proposes
-// a block on top of the highest certified one, and the votes for it are the certificate in the
-// next. A node that votes locks the block two below. Three certified blocks of views in a row
-// commit the first of them.
+// A key-value store on Chained HotStuff, which tolerates f Byzantine nodes out of 3f + 1. In each
+// view, the leader proposes a block that extends the highest quorum certificate (QC), and the votes
+// for it form the next block's QC. A voter locks on the block's grandparent. Three certified blocks
+// from consecutive views (a three-chain) commit the first of them.
 //
-// A leader keeps four views, which is what a commit takes; with one view each, a single silent node
-// of four would stop all commits.
+// A leader stays for four views, which is what a commit takes. With one view each, one silent node
+// out of four would prevent all commits. Nodes change leaders together: a node joins the wish of f
+// + 1 others, since one of them is correct, and moves on with a quorum.
+//
+// Messages:
+// - request: a client's request, broadcast so that any leader can propose it
+// - block -> vote: a proposal; votes go to the next view's leader
+// - wish: asks for a new leader, with the sender's highest QC
+// - fetch -> blocks: missing ancestors
+//
+// A signature (`seal`) is only a hash that includes the signer's index. Any program could compute
+// it, but the Byzantine nodes of this system never forge one.
 //
 // Source: Yin, Malkhi, Reiter, Gueta, Abraham, "HotStuff: BFT Consensus with Linearity and
 // Responsiveness" (2019).
@@ -30,16 +40,6 @@
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::hotstuff_kv {
-
-// Blocks and certificates, and what hotstuff_kv nodes say to each other and write to their disks.
-//
-//   request            of a client, to all: any leader may put it into a block
-//   block -> vote      a leader's proposal; votes go to the leader of the next view
-//   wish               for another leader, with the highest certificate of its sender
-//   fetch -> blocks    ancestors that a node has missed
-//
-// A seal stands for a signature. It is a hash with the number of its node, so any program could
-// make it; the liars of this system forge none.
 
 using View = std::int64_t;
 using Hash = std::int64_t;  // of a block; 0 is the first, which has view 0 and needs no votes
@@ -186,137 +186,6 @@ constexpr std::size_t max_fetched = 200;
 
 }  // namespace
 
-// Who leads, and what a leader proposes. Nodes leave a leader together: one joins the wish of f + 1
-// others, of whom one is honest, and follows that of a quorum.
-
-void HotstuffNode::on_timer(TimerId) {
-  set_timer(tick, config_.tick_ms);
-  const NodeTime late = now() - max_wait;
-  for (const Message& client : clients_.take_late(late)) {
-    decline(client, ErrorCode::timeout, "no block with the request was committed in time");
-  }
-  std::erase_if(pending_, [&](const auto& entry) { return entry.second.second < late; });
-  if (!blocks_.contains(highest_.block)) {
-    post(rng_.between(0, cluster_size() - 1), Fetch{highest_.block, block_at(committed_).view});
-  }
-  propose(true);
-  if (now() < due_ || is(config_.silent)) return;
-  ++failures_;
-  due_ = now() + std::chrono::milliseconds(config_.view_ms);
-  const View next = (view_ / views_of_a_leader + 1) * views_of_a_leader;
-  post_to_all(Wish{std::max(next, wishes_[place()]), highest_});
-}
-
-// Each failure gives the next leader longer, so that a slow network is not taken for a bad leader.
-void HotstuffNode::enter(View view) {
-  if (view <= view_) return;
-  view_ = view;
-  due_ =
-      now() + std::chrono::milliseconds(config_.view_ms) * std::min<std::int64_t>(failures_ + 1, 5);
-}
-
-void HotstuffNode::learn(const Certificate& certificate) {
-  if (certificate.view > highest_.view) highest_ = certificate;
-  enter(certificate.view + 1);
-}
-
-// The highest view that so many have wished for, or for a later one.
-View HotstuffNode::wished_by(std::size_t nodes) const {
-  std::vector<View> views;
-  for (const auto& [node, view] : wishes_) views.push_back(view);
-  std::ranges::sort(views, std::greater());
-  return views.size() < nodes ? 0 : views[nodes - 1];
-}
-
-void HotstuffNode::handle(Place from, const Wish& wish) {
-  if (!wish.highest.has(quorum())) return;
-  learn(wish.highest);
-  wishes_[from] = std::max(wishes_[from], wish.view);
-  const View joined = wished_by(max_byzantine() + 1);
-  if (joined > wishes_[place()] && !is(config_.silent)) {
-    wishes_[place()] = joined;
-    post_to_all(Wish{joined, highest_});
-  }
-  enter(wished_by(quorum()));
-  vote_if_safe();
-  propose(false);
-}
-
-void HotstuffNode::handle(Place from, const Vote& vote) {
-  if (vote.view < highest_.view || vote.seal != seal_of(from, vote.view, vote.block)) return;
-  votes_.erase(votes_.begin(), votes_.lower_bound({highest_.view, 0}));
-  Certificate& certificate = votes_[{vote.view, vote.block}];
-  certificate.view = vote.view;
-  certificate.block = vote.block;
-  const bool is_new = certificate.seals.emplace(from, vote.seal).second;
-  if (!is_new || certificate.seals.size() != quorum()) return;
-  announce("hotstuff.certify", {{"block", vote.block}, {"view", vote.view}});
-  learn(certificate);
-  propose(false);
-}
-
-// While requests are not committed, blocks follow each other at once; else one comes each tick.
-void HotstuffNode::propose(bool may_be_empty) {
-  if (leader_of(view_) != place() || proposed_ >= view_ || is(config_.silent)) return;
-  const bool may_begin = highest_.view + 1 == view_ || wished_by(quorum()) >= view_;
-  if (!may_begin || !blocks_.contains(highest_.block) || (pending_.empty() && !may_be_empty))
-    return;
-  const bool forks = is(config_.forks) && view_ % views_of_a_leader == 0;
-  Block block{view_, forks ? old_certificate() : highest_, {}, 0};
-  std::set<std::int64_t> on_the_way;
-  for (Hash hash = block.parent.block; block_at(hash).view > block_at(committed_).view;
-       hash = parent_of(hash)) {
-    for (const HandedOn& request : block_at(hash).requests) on_the_way.insert(request.number);
-  }
-  for (const auto& [number, waiting] : pending_) {
-    if (block.requests.size() == max_requests) break;
-    if (!on_the_way.contains(number)) block.requests.push_back(waiting.first);
-  }
-  keep(Proposed{view_}, !bugs_.has(Bug::hotstuff_vote_state_volatile));
-  if (is(config_.equivocates)) return propose_two(std::move(block));
-  post_to_all(std::move(block));
-}
-
-// --- lies ---
-
-// Everybody gets both, and every other node the second one first.
-void HotstuffNode::propose_two(Block block) {
-  for (const std::int64_t turn : {0, 1}) {
-    for (Place node = 0; node < cluster_size(); ++node) {
-      block.variant = (node + turn) % 2;
-      post(node, block);
-    }
-  }
-}
-
-// Two blocks back, which locks allow; below what is committed; or no certificate at all.
-Certificate HotstuffNode::old_certificate() {
-  constexpr int depths[] = {2, 2, 5, 0};
-  const int depth = depths[rng_.below(std::size(depths))];
-  if (depth == 0) return {};
-  Certificate old = highest_;
-  for (int step = 0; step < depth; ++step) old = block_at(old.block).parent;
-  return old;
-}
-
-// hotstuff_kv for a simulation (harness/node/simulated_target.hpp).
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<HotstuffNode>("hotstuff_kv", config_options(), bugs_named);
-  expect_order<Config>(target, config_options(),
-                       {"tick_ms", &Config::tick_ms, "view_ms", &Config::view_ms,
-                        "an honest leader must propose before the others give it up"});
-  target.check = [check_order = target.check](const NodeSettings& settings,
-                                              const Surroundings& around) {
-    check_order(settings, around);
-    const Config config = config_from(settings, config_options(), "hotstuff_kv");
-    check_byzantine_nodes({config.silent, config.equivocates, config.forks}, around.nodes,
-                          "`silent`, `equivocates` and `forks`");
-  };
-  return target;
-}
-
 std::string HotstuffNode::describe() const {
   return fmt::format("view {}, locked {}, committed {}", view_, locked_, block_at(committed_).view);
 }
@@ -442,6 +311,136 @@ void HotstuffNode::commit(Hash hash) {
       if (const auto client = clients_.take(request.number)) reply(*client, std::move(result));
     }
   }
+}
+
+// --- the pacemaker and the leader ---
+
+void HotstuffNode::on_timer(TimerId) {
+  set_timer(tick, config_.tick_ms);
+  const NodeTime late = now() - max_wait;
+  for (const Message& client : clients_.take_late(late)) {
+    decline(client, ErrorCode::timeout, "no block with the request was committed in time");
+  }
+  std::erase_if(pending_, [&](const auto& entry) { return entry.second.second < late; });
+  if (!blocks_.contains(highest_.block)) {
+    post(rng_.between(0, cluster_size() - 1), Fetch{highest_.block, block_at(committed_).view});
+  }
+  propose(true);
+  if (now() < due_ || is(config_.silent)) return;
+  ++failures_;
+  due_ = now() + std::chrono::milliseconds(config_.view_ms);
+  const View next = (view_ / views_of_a_leader + 1) * views_of_a_leader;
+  post_to_all(Wish{std::max(next, wishes_[place()]), highest_});
+}
+
+// Each failure gives the next leader longer, so that a slow network is not taken for a bad leader.
+void HotstuffNode::enter(View view) {
+  if (view <= view_) return;
+  view_ = view;
+  due_ =
+      now() + std::chrono::milliseconds(config_.view_ms) * std::min<std::int64_t>(failures_ + 1, 5);
+}
+
+void HotstuffNode::learn(const Certificate& certificate) {
+  if (certificate.view > highest_.view) highest_ = certificate;
+  enter(certificate.view + 1);
+}
+
+// The highest view that so many have wished for, or for a later one.
+View HotstuffNode::wished_by(std::size_t nodes) const {
+  std::vector<View> views;
+  for (const auto& [node, view] : wishes_) views.push_back(view);
+  std::ranges::sort(views, std::greater());
+  return views.size() < nodes ? 0 : views[nodes - 1];
+}
+
+void HotstuffNode::handle(Place from, const Wish& wish) {
+  if (!wish.highest.has(quorum())) return;
+  learn(wish.highest);
+  wishes_[from] = std::max(wishes_[from], wish.view);
+  const View joined = wished_by(max_byzantine() + 1);
+  if (joined > wishes_[place()] && !is(config_.silent)) {
+    wishes_[place()] = joined;
+    post_to_all(Wish{joined, highest_});
+  }
+  enter(wished_by(quorum()));
+  vote_if_safe();
+  propose(false);
+}
+
+void HotstuffNode::handle(Place from, const Vote& vote) {
+  if (vote.view < highest_.view || vote.seal != seal_of(from, vote.view, vote.block)) return;
+  votes_.erase(votes_.begin(), votes_.lower_bound({highest_.view, 0}));
+  Certificate& certificate = votes_[{vote.view, vote.block}];
+  certificate.view = vote.view;
+  certificate.block = vote.block;
+  const bool is_new = certificate.seals.emplace(from, vote.seal).second;
+  if (!is_new || certificate.seals.size() != quorum()) return;
+  announce("hotstuff.certify", {{"block", vote.block}, {"view", vote.view}});
+  learn(certificate);
+  propose(false);
+}
+
+// While requests are not committed, blocks follow each other at once; else one comes each tick.
+void HotstuffNode::propose(bool may_be_empty) {
+  if (leader_of(view_) != place() || proposed_ >= view_ || is(config_.silent)) return;
+  const bool may_begin = highest_.view + 1 == view_ || wished_by(quorum()) >= view_;
+  if (!may_begin || !blocks_.contains(highest_.block) || (pending_.empty() && !may_be_empty))
+    return;
+  const bool forks = is(config_.forks) && view_ % views_of_a_leader == 0;
+  Block block{view_, forks ? old_certificate() : highest_, {}, 0};
+  std::set<std::int64_t> on_the_way;
+  for (Hash hash = block.parent.block; block_at(hash).view > block_at(committed_).view;
+       hash = parent_of(hash)) {
+    for (const HandedOn& request : block_at(hash).requests) on_the_way.insert(request.number);
+  }
+  for (const auto& [number, waiting] : pending_) {
+    if (block.requests.size() == max_requests) break;
+    if (!on_the_way.contains(number)) block.requests.push_back(waiting.first);
+  }
+  keep(Proposed{view_}, !bugs_.has(Bug::hotstuff_vote_state_volatile));
+  if (is(config_.equivocates)) return propose_two(std::move(block));
+  post_to_all(std::move(block));
+}
+
+// --- lies ---
+
+// Everybody gets both, and every other node the second one first.
+void HotstuffNode::propose_two(Block block) {
+  for (const std::int64_t turn : {0, 1}) {
+    for (Place node = 0; node < cluster_size(); ++node) {
+      block.variant = (node + turn) % 2;
+      post(node, block);
+    }
+  }
+}
+
+// Two blocks back, which locks allow; below what is committed; or no certificate at all.
+Certificate HotstuffNode::old_certificate() {
+  constexpr int depths[] = {2, 2, 5, 0};
+  const int depth = depths[rng_.below(std::size(depths))];
+  if (depth == 0) return {};
+  Certificate old = highest_;
+  for (int step = 0; step < depth; ++step) old = block_at(old.block).parent;
+  return old;
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<HotstuffNode>("hotstuff_kv", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"tick_ms", &Config::tick_ms, "view_ms", &Config::view_ms,
+                        "an honest leader must propose before the others give it up"});
+  target.check = [check_order = target.check](const NodeSettings& settings,
+                                              const Surroundings& around) {
+    check_order(settings, around);
+    const Config config = config_from(settings, config_options(), "hotstuff_kv");
+    check_byzantine_nodes({config.silent, config.equivocates, config.forks}, around.nodes,
+                          "`silent`, `equivocates` and `forks`");
+  };
+  return target;
 }
 
 }  // namespace faultrig::hotstuff_kv

@@ -1,10 +1,14 @@
-// A hash table over many nodes, in which a value lies on the k nodes closest to its key. A node
-// that looks for them asks the closest ones that it knows, `alpha` at a time, hears of closer ones,
-// and goes on until the k closest that answer have all been asked. Holders store their values anew
-// from time to time, so the values follow when nodes come and go. A value never changes.
+// Kademlia: a distributed hash table that stores a value on the k nodes closest to its key. A node
+// lookup queries the closest known nodes, `alpha` at a time, and learns of closer ones, until it
+// has queried the k closest that respond. Values are immutable, and are republished periodically so
+// that they follow changes of membership.
 //
-// Every message tells its receiver of a contact. In place of the paper's refresh of buckets, a node
-// pings the nodes of its configuration in turn, which also mends a network that was cut.
+// The distance between two ids is their XOR. The routing table has one k-bucket for each bit length
+// of the distance, and a full bucket keeps its old contacts while they respond. Its operations are
+// linear in the k log n contacts.
+//
+// Every message updates the receiver's routing table. Instead of the paper's bucket refresh, a node
+// pings the configured nodes in turn, which also reconnects the network after a partition.
 //
 // Source: Maymounkov and Mazieres, "Kademlia: A Peer-to-peer Information System Based on the XOR
 // Metric" (2002).
@@ -27,11 +31,6 @@
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::kademlia {
-
-// Whom a node knows, as rules without I/O. The distance of two ids is their exclusive or. For each
-// length of a distance there is a bucket with up to k contacts, so a node knows its neighbours
-// well and some of each half of the world. A full bucket keeps its old contacts while they answer.
-// Cost: linear in the contacts, of which there are k log n.
 
 using Id = std::int64_t;
 
@@ -196,7 +195,80 @@ constexpr std::int64_t tick_ms = 25;  // finding.lua knows how long a round of p
 
 }  // namespace
 
-// The search for the nodes that are closest to a key.
+void KademliaNode::on_start(const Start& start) {
+  table_ = RoutingTable(id_of_node(place()), static_cast<std::size_t>(config_.k),
+                        bugs_.has(Bug::kad_evict_live));
+  rng_ = replay(start);
+  for (auto& [key, held] : values_) postpone(held);
+  last_lookup_ = rng_.between(1, std::int64_t{1} << 52);
+  last_pinged_ = place();
+  set_timer(tick, tick_ms);
+}
+
+void KademliaNode::on_timer(TimerId) {
+  set_timer(tick, tick_ms);
+  std::erase_if(pinged_, [this](const auto& entry) {
+    const bool is_late = now() - entry.second > std::chrono::milliseconds(config_.answer_ms);
+    if (is_late) table_.missed(entry.first);
+    return is_late;
+  });
+  last_pinged_ = (last_pinged_ + 1) % cluster_size();
+  if (last_pinged_ != place()) {
+    pinged_.emplace(last_pinged_, now());
+    post(last_pinged_, Ping{});
+  }
+  give_up_late();
+  for (auto& [key, held] : values_) {
+    if (now() < held.due || bugs_.has(Bug::kad_no_republish)) continue;
+    postpone(held);
+    begin({key, held.value, std::nullopt, now()});
+  }
+}
+
+void KademliaNode::meet(Place node) {
+  if (node == place()) return;
+  pinged_.erase(node);
+  const std::optional<RoutingTable::Contact> evicted = table_.heard(node);
+  if (evicted && !evicted->is_silent) evicted_alive_ = evicted->node;
+}
+
+void KademliaNode::handle(Place from, const Ping&) {
+  meet(from);
+  post(from, Pong{});
+}
+
+void KademliaNode::on_request(const Message& request) {
+  const std::string type = request.body.string_or("type", "");
+  const Value *key = request.body.find("key"), *value = request.body.find("value");
+  if (key != nullptr && type == "get") return begin({*key, Value(), request, now()});
+  if (key != nullptr && type == "put" && value != nullptr && !value->is_nil()) {
+    return begin({*key, *value, request, now()});
+  }
+  refuse(request, ErrorCode::not_supported, "only get (key) and put (key, value)");
+}
+
+void KademliaNode::postpone(Held& held) {
+  const NodeTime period = std::chrono::milliseconds(config_.republish_ms);
+  held.due = now() + rng_.between(period, period * 3 / 2);
+}
+
+// The sender has stored it on the other holders as well, so this node need not do so soon.
+void KademliaNode::handle(Place from, const Store& store) {
+  meet(from);
+  if (!values_.contains(store.key)) keep(store, !bugs_.has(Bug::kad_values_volatile));
+  postpone(values_[store.key]);
+  post(from, Stored{store.lookup});
+}
+
+void KademliaNode::handle(Place from, const Stored& stored) {
+  const auto lookup = lookups_.find(stored.number);
+  if (lookup == lookups_.end() || lookup->second.storing.erase(from) == 0) return;
+  if (!lookup->second.storing.empty()) return;
+  if (lookup->second.client) reply(*lookup->second.client, {{"type", "put_ok"}});
+  lookups_.erase(lookup);
+}
+
+// --- node lookups ---
 
 std::vector<Place> KademliaNode::closest_of(std::vector<Place> nodes, const Value& key) const {
   const Id target = id_of_key(key);
@@ -314,8 +386,7 @@ void KademliaNode::give_up_late() {
   }
 }
 
-// kademlia for a simulation (harness/node/simulated_target.hpp), and what it promises inside: a
-// contact that answers keeps its place.
+// --- simulation, with the invariant that a responsive contact is never evicted ---
 
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
@@ -325,79 +396,6 @@ SimulatedTarget simulated_target() {
                         "a lookup asks some of the k closest nodes at a time "
                         "(Maymounkov and Mazieres, 2002)"});
   return target;
-}
-
-void KademliaNode::on_start(const Start& start) {
-  table_ = RoutingTable(id_of_node(place()), static_cast<std::size_t>(config_.k),
-                        bugs_.has(Bug::kad_evict_live));
-  rng_ = replay(start);
-  for (auto& [key, held] : values_) postpone(held);
-  last_lookup_ = rng_.between(1, std::int64_t{1} << 52);
-  last_pinged_ = place();
-  set_timer(tick, tick_ms);
-}
-
-void KademliaNode::on_timer(TimerId) {
-  set_timer(tick, tick_ms);
-  std::erase_if(pinged_, [this](const auto& entry) {
-    const bool is_late = now() - entry.second > std::chrono::milliseconds(config_.answer_ms);
-    if (is_late) table_.missed(entry.first);
-    return is_late;
-  });
-  last_pinged_ = (last_pinged_ + 1) % cluster_size();
-  if (last_pinged_ != place()) {
-    pinged_.emplace(last_pinged_, now());
-    post(last_pinged_, Ping{});
-  }
-  give_up_late();
-  for (auto& [key, held] : values_) {
-    if (now() < held.due || bugs_.has(Bug::kad_no_republish)) continue;
-    postpone(held);
-    begin({key, held.value, std::nullopt, now()});
-  }
-}
-
-void KademliaNode::meet(Place node) {
-  if (node == place()) return;
-  pinged_.erase(node);
-  const std::optional<RoutingTable::Contact> evicted = table_.heard(node);
-  if (evicted && !evicted->is_silent) evicted_alive_ = evicted->node;
-}
-
-void KademliaNode::handle(Place from, const Ping&) {
-  meet(from);
-  post(from, Pong{});
-}
-
-void KademliaNode::on_request(const Message& request) {
-  const std::string type = request.body.string_or("type", "");
-  const Value *key = request.body.find("key"), *value = request.body.find("value");
-  if (key != nullptr && type == "get") return begin({*key, Value(), request, now()});
-  if (key != nullptr && type == "put" && value != nullptr && !value->is_nil()) {
-    return begin({*key, *value, request, now()});
-  }
-  refuse(request, ErrorCode::not_supported, "only get (key) and put (key, value)");
-}
-
-void KademliaNode::postpone(Held& held) {
-  const NodeTime period = std::chrono::milliseconds(config_.republish_ms);
-  held.due = now() + rng_.between(period, period * 3 / 2);
-}
-
-// The sender has stored it on the other holders as well, so this node need not do so soon.
-void KademliaNode::handle(Place from, const Store& store) {
-  meet(from);
-  if (!values_.contains(store.key)) keep(store, !bugs_.has(Bug::kad_values_volatile));
-  postpone(values_[store.key]);
-  post(from, Stored{store.lookup});
-}
-
-void KademliaNode::handle(Place from, const Stored& stored) {
-  const auto lookup = lookups_.find(stored.number);
-  if (lookup == lookups_.end() || lookup->second.storing.erase(from) == 0) return;
-  if (!lookup->second.storing.empty()) return;
-  if (lookup->second.client) reply(*lookup->second.client, {{"type", "put_ok"}});
-  lookups_.erase(lookup);
 }
 
 }  // namespace faultrig::kademlia

@@ -1,5 +1,5 @@
-// The machine of lock_service: locks with leases and fencing tokens, and what they guard: a value
-// for each lock, which refuses writers whose token is older than one that it has seen.
+// The replicated state machine of lock_service: locks with leases and fencing tokens. Each lock
+// guards a value, which rejects a writer whose token is older than one that it has seen.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -65,13 +65,6 @@ Value::Map refused(std::string why) {
 }
 
 }  // namespace
-
-// lock_service for a simulation (harness/node/simulated_target.hpp).
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<paxos::PaxosNode<Locks>, paxos::PaxosObserver<Locks>>(
-      "lock_service", config_options(), bugs_named);
-}
 
 paxos::Faults Locks::faults(Bugs bugs) {
   paxos::Faults faults;
@@ -144,6 +137,13 @@ Value::Map Locks::release(const Value& key, std::int64_t token) {
   lock.holder = 0;
   if (bugs_.has(Bug::lock_release_lowers_fence)) guarded[key].seen = 0;
   return {{"type", "release_ok"}};
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<paxos::PaxosNode<Locks>, paxos::PaxosObserver<Locks>>(
+      "lock_service", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::lock_service

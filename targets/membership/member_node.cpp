@@ -1,13 +1,13 @@
-// Nodes that know who is there, by SWIM. Each period a node pings one other; if no answer comes, it
-// asks two more to try; and only if they fail as well, it suspects it. A suspect that is alive
-// hears of it and objects, with a higher incarnation; one that does not is dead after `suspect_ms`.
-// What nodes know of each other travels with these messages.
+// The SWIM membership protocol. In each protocol period a node pings one peer. Without an ack it
+// asks two others to probe indirectly, and if they fail too, it suspects the peer. A live suspect
+// refutes the suspicion with a higher incarnation number; otherwise it is declared dead after
+// `suspect_ms`. Membership updates are piggybacked on these messages.
 //
-// Dead nodes are pinged, too: so they learn what is said of them when they are back. NoRecord is
-// written down; a node that has started again objects to its own death.
+// Dead nodes are pinged too, so that they learn their status when they return. Nothing is
+// persisted; a restarted node refutes its own death.
 //
-// SWIM sends each piece of news some times only. Here every message has the whole table, which is
-// as good for tens of nodes.
+// SWIM piggybacks each update a limited number of times. Here every message carries the whole
+// table, which works as well for tens of nodes.
 //
 // Source: Das, Gupta, Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group
 // Membership Protocol" (2002).
@@ -109,20 +109,6 @@ class MemberNode final : public ClusterNode<MemberNode, PeerMessage, NoRecord, b
 
 namespace {
 
-// membership for a simulation (harness/node/simulated_target.hpp), and what it promises inside:
-// nobody is suspected before others have tried to reach it.
-
-class ProbeWatch final : public StepWatch {
- public:
-  void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
-    const auto* node = static_cast<const MemberNode*>(nodes[stepped]);
-    if (node == nullptr || !node->rashly_suspected()) return;
-    findings_.report("second-opinion",
-                     fmt::format("n{} suspects n{} and has asked nobody else to reach it",
-                                 stepped + 1, *node->rashly_suspected() + 1));
-  }
-};
-
 constexpr TimerId period = 1, timeout = 2;
 constexpr std::size_t helpers = 2;
 constexpr std::size_t max_errands = 100;
@@ -131,15 +117,6 @@ constexpr std::int64_t alive = 0, suspect = 1, dead = 2;
 std::size_t index(Place place) { return static_cast<std::size_t>(place); }
 
 }  // namespace
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<MemberNode, ProbeWatch>("membership", config_options(), bugs_named);
-  expect_order<Config>(target, config_options(),
-                       {"answer_ms", &Config::answer_ms, "period_ms", &Config::period_ms,
-                        "others are asked before the next ping"});
-  return target;
-}
 
 std::string MemberNode::describe() const {
   const auto count =
@@ -276,6 +253,32 @@ void MemberNode::hear_of_itself(const News& said) {
   if (!is_wrong || bugs_.has(Bug::swim_no_refute)) return;
   if (bugs_.has(Bug::swim_ignores_old_life) && said.incarnation != own.incarnation) return;
   own.incarnation = said.incarnation + 1;
+}
+
+// --- simulation, with the invariant that indirect probes precede every suspicion ---
+
+namespace {
+
+class ProbeWatch final : public StepWatch {
+ public:
+  void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
+    const auto* node = static_cast<const MemberNode*>(nodes[stepped]);
+    if (node == nullptr || !node->rashly_suspected()) return;
+    findings_.report("second-opinion",
+                     fmt::format("n{} suspects n{} and has asked nobody else to reach it",
+                                 stepped + 1, *node->rashly_suspected() + 1));
+  }
+};
+
+}  // namespace
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<MemberNode, ProbeWatch>("membership", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"answer_ms", &Config::answer_ms, "period_ms", &Config::period_ms,
+                        "others are asked before the next ping"});
+  return target;
 }
 
 }  // namespace faultrig::membership

@@ -1,5 +1,5 @@
-// The machine of message_queue: logs that producers append to and consumers read by offset, and a
-// queue whose messages are shared out among its consumers.
+// The replicated state machine of message_queue: logs that producers append to and consumers read
+// by offset, and a queue with competing consumers.
 #include <algorithm>
 #include <map>
 #include <string>
@@ -58,13 +58,6 @@ bool are_offsets(const Value* value) {
 }
 
 }  // namespace
-
-// message_queue for a simulation (harness/node/simulated_target.hpp).
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<paxos::PaxosNode<Queues>, paxos::PaxosObserver<Queues>>(
-      "message_queue", config_options(), bugs_named);
-}
 
 Queues::Queues(const Config& config, Bugs bugs)
     : partitions(static_cast<std::size_t>(config.partitions)),
@@ -161,6 +154,13 @@ Value::Map Queues::dequeue(std::int64_t milliseconds) {
     return {{"type", "dequeue_ok"}, {"value", partition.messages[next]}};
   }
   return {{"type", "dequeue_ok"}, {"value", Value()}};
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<paxos::PaxosNode<Queues>, paxos::PaxosObserver<Queues>>(
+      "message_queue", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::message_queue

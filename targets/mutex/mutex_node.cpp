@@ -1,12 +1,26 @@
-// Locks without a server: a node that wants one asks all others, and has it when all have agreed.
-// A node that wants it as well agrees at once if its own request is later, by the stamps of
-// Lamport's clock, and else when it has had the lock. So a holder is alone, and locks are had in
-// the order of the stamps, which are the tokens that clients get.
+// Distributed mutual exclusion without a lock server. An option selects one of three algorithms.
 //
-// Options choose two other ways to the same end: Lamport's queue and a token.
+// Ricart-Agrawala: a node asks all others, and holds the lock once all have replied. A node with an
+// earlier request, by Lamport timestamp, defers its reply until it has released the lock. So locks
+// are granted in timestamp order, and the timestamps are the clients' fencing tokens.
 //
-// Nothing works while a node is away; that is the price. What a node has agreed to, holds, and how
-// far its clock has come is on its disk, so it may crash at any time. Lost messages are sent again.
+// Lamport: every node acknowledges a request at once and queues it. A node holds the lock when its
+// request is the earliest and it has since heard from every node. The paper needs FIFO channels.
+// Here each message carries its sender's whole request state, and the highest timestamp wins.
+//
+// Token: a node broadcasts its request, and an idle holder passes the token to the next requester
+// in ring order, so none starves. The token counts its hops, so it can be resent and old copies are
+// ignored. This is Suzuki and Kasami, "A Distributed Mutual Exclusion Algorithm" (1985), with a
+// ring instead of the token's queue.
+//
+// The price is that a failed node blocks the others. Grants, held locks and the clock are durable,
+// so a node may crash at any time. Lost messages are resent.
+//
+// Messages:
+// - want -> grant: a timestamped request to all other nodes
+// - free -> freed: a client releases a lock; the reply says whether that node held it
+// - standing: the acknowledgement and the release of Lamport's algorithm
+// - token: passes a lock's token
 //
 // Source: Ricart and Agrawala, "An Optimal Algorithm for Mutual Exclusion in Computer Networks"
 // (1981); Lamport, "Time, Clocks, and the Ordering of Events" (1978).
@@ -28,13 +42,6 @@
 #include "targets/mutex/options.hpp"
 
 namespace faultrig::mutex {
-
-// What mutex nodes say to each other and write to their disks.
-//
-//   want -> grant     a node asks all others for a lock, by the stamp of its request
-//   free -> freed     a client gives a lock back; whether it was held there
-//   standing          Lamport's algorithm: the answer to a want, and the release
-//   token             the token of a lock goes to another node
 
 struct Want {
   static constexpr std::string_view type = "want";
@@ -177,99 +184,6 @@ constexpr TimerId tick = 1;
 constexpr std::int64_t max_nodes = 128;  // stamps of two nodes may be equal, tokens may not
 
 }  // namespace
-
-// Lamport's algorithm. Every node answers a request at once and keeps all requests in a queue. It
-// has the lock when its own request is the earliest, and it has heard from everybody since.
-//
-// The paper needs links that keep the order. Here each message says all that its sender wants, so
-// the one with the highest clock counts.
-//
-// Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978).
-
-void MutexNode::tell_standing(const Value& key, std::optional<Place> to) {
-  const auto lock = locks_.find(key);
-  const Standing standing{key, ++clock_, lock == locks_.end() ? 0 : lock->second.stamp};
-  add(Ticked{clock_}, {standing, to, {}});
-}
-
-void MutexNode::handle(Place from, const Standing& standing) {
-  see(standing.clock);
-  Standing& known = queues_[standing.key][from];
-  if (standing.clock > known.clock) known = standing;
-  if (bugs_.has(Bug::lamport_mutex_needs_fifo)) known.stamp = standing.stamp;
-  const auto lock = locks_.find(standing.key);
-  if (lock == locks_.end() || lock->second.owner || lock->second.stamp == 0) return;
-  enter_if_granted(standing.key, lock->second);
-}
-
-// Those who are known not to come first count as having agreed.
-void MutexNode::look_at_queue(const Value& key, Lock& lock) {
-  lock.granted.clear();
-  for (Place other = 0; other < cluster_size(); ++other) {
-    const Standing& known = queues_[key][other];
-    const bool has_answered = known.clock > lock.stamp || bugs_.has(Bug::lamport_mutex_no_ack_wait);
-    const bool wins_tie = place() < other || bugs_.has(Bug::lamport_mutex_no_tiebreak);
-    const bool is_later =
-        known.stamp == 0 || known.stamp > lock.stamp || (known.stamp == lock.stamp && wins_tie);
-    if (other != place() && has_answered && is_later) lock.granted.insert(other);
-  }
-}
-
-// A lock by a token. A node that wants it tells all; a holder that does not need the token gives it
-// to the next such node in a circle, so that nobody is passed over for long. The token counts its
-// hops: it may be sent again, and an old copy is worth nothing.
-//
-// Source: Suzuki and Kasami, "A Distributed Mutual Exclusion Algorithm" (1985), with a circle in
-// place of the queue in the token.
-
-// Somebody has asked for it.
-void MutexNode::serve_with_token(const Value& key, Lock& lock) {
-  if (has_token(key)) return pass_token(key, lock);
-  // It may have been lost on its way from here.
-  const Token& last = tokens_[key];
-  if (last.hops > 0) add(Ticked{clock_}, {last, last.at, {}});
-}
-
-void MutexNode::pass_token(const Value& key, Lock& lock) {
-  if (!has_token(key) || lock.owner || lock.deferred.empty()) return;
-  auto next = lock.deferred.upper_bound(place());
-  if (next == lock.deferred.end() || bugs_.has(Bug::token_lowest_first))
-    next = lock.deferred.begin();
-  const Token token = tokens_[key] = {key, tokens_[key].hops + 1, next->first, clock_};
-  lock.deferred.erase(next);
-  const bool is_written = !bugs_.has(Bug::token_pass_forgotten);
-  add(is_written ? Record(token) : Record(Ticked{clock_}), {token, token.at, {}});
-}
-
-void MutexNode::handle(Place, const Token& token) {
-  const bool is_new = token.hops > tokens_[token.key].hops ||
-                      (!has_token(token.key) && bugs_.has(Bug::token_old_copy_counts));
-  if (token.at != place() || !is_new) return;
-  tokens_[token.key] = token;
-  see(token.clock);
-  add(token);
-  Lock& lock = locks_[token.key];
-  if (!lock.owner) enter_if_granted(token.key, lock);
-  pass_token(token.key, lock);
-}
-
-// A client has waited in vain.
-void MutexNode::miss_token(const Value& key) {
-  if (bugs_.has(Bug::token_duplicated)) tokens_[key].at = place();
-}
-
-// mutex for a simulation (harness/node/simulated_target.hpp).
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target = simulated_target_of<MutexNode>("mutex", config_options(), bugs_named);
-  target.check = [](const NodeSettings& settings, const Surroundings&) {
-    const Config config = config_from(settings, config_options(), "mutex");
-    if (config.lamport == 0 || config.token == 0) return;
-    throw UsageError("`lamport` and `token` are both set",
-                     "choose one: a lock is had by the order of all requests, or by its token");
-  };
-  return target;
-}
 
 std::string MutexNode::describe() const {
   const auto held = std::ranges::count_if(
@@ -472,6 +386,88 @@ void MutexNode::on_timer(TimerId) {
   std::erase_if(releases_, [&](const auto& entry) {
     return now() - entry.second.client.since > 10 * timeout;
   });
+}
+
+// --- Lamport's algorithm ---
+
+void MutexNode::tell_standing(const Value& key, std::optional<Place> to) {
+  const auto lock = locks_.find(key);
+  const Standing standing{key, ++clock_, lock == locks_.end() ? 0 : lock->second.stamp};
+  add(Ticked{clock_}, {standing, to, {}});
+}
+
+void MutexNode::handle(Place from, const Standing& standing) {
+  see(standing.clock);
+  Standing& known = queues_[standing.key][from];
+  if (standing.clock > known.clock) known = standing;
+  if (bugs_.has(Bug::lamport_mutex_needs_fifo)) known.stamp = standing.stamp;
+  const auto lock = locks_.find(standing.key);
+  if (lock == locks_.end() || lock->second.owner || lock->second.stamp == 0) return;
+  enter_if_granted(standing.key, lock->second);
+}
+
+// Those who are known not to come first count as having agreed.
+void MutexNode::look_at_queue(const Value& key, Lock& lock) {
+  lock.granted.clear();
+  for (Place other = 0; other < cluster_size(); ++other) {
+    const Standing& known = queues_[key][other];
+    const bool has_answered = known.clock > lock.stamp || bugs_.has(Bug::lamport_mutex_no_ack_wait);
+    const bool wins_tie = place() < other || bugs_.has(Bug::lamport_mutex_no_tiebreak);
+    const bool is_later =
+        known.stamp == 0 || known.stamp > lock.stamp || (known.stamp == lock.stamp && wins_tie);
+    if (other != place() && has_answered && is_later) lock.granted.insert(other);
+  }
+}
+
+// --- the token algorithm ---
+
+// Somebody has asked for it.
+void MutexNode::serve_with_token(const Value& key, Lock& lock) {
+  if (has_token(key)) return pass_token(key, lock);
+  // It may have been lost on its way from here.
+  const Token& last = tokens_[key];
+  if (last.hops > 0) add(Ticked{clock_}, {last, last.at, {}});
+}
+
+void MutexNode::pass_token(const Value& key, Lock& lock) {
+  if (!has_token(key) || lock.owner || lock.deferred.empty()) return;
+  auto next = lock.deferred.upper_bound(place());
+  if (next == lock.deferred.end() || bugs_.has(Bug::token_lowest_first))
+    next = lock.deferred.begin();
+  const Token token = tokens_[key] = {key, tokens_[key].hops + 1, next->first, clock_};
+  lock.deferred.erase(next);
+  const bool is_written = !bugs_.has(Bug::token_pass_forgotten);
+  add(is_written ? Record(token) : Record(Ticked{clock_}), {token, token.at, {}});
+}
+
+void MutexNode::handle(Place, const Token& token) {
+  const bool is_new = token.hops > tokens_[token.key].hops ||
+                      (!has_token(token.key) && bugs_.has(Bug::token_old_copy_counts));
+  if (token.at != place() || !is_new) return;
+  tokens_[token.key] = token;
+  see(token.clock);
+  add(token);
+  Lock& lock = locks_[token.key];
+  if (!lock.owner) enter_if_granted(token.key, lock);
+  pass_token(token.key, lock);
+}
+
+// A client has waited in vain.
+void MutexNode::miss_token(const Value& key) {
+  if (bugs_.has(Bug::token_duplicated)) tokens_[key].at = place();
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target = simulated_target_of<MutexNode>("mutex", config_options(), bugs_named);
+  target.check = [](const NodeSettings& settings, const Surroundings&) {
+    const Config config = config_from(settings, config_options(), "mutex");
+    if (config.lamport == 0 || config.token == 0) return;
+    throw UsageError("`lamport` and `token` are both set",
+                     "choose one: a lock is had by the order of all requests, or by its token");
+  };
+  return target;
 }
 
 }  // namespace faultrig::mutex

@@ -1,11 +1,17 @@
-// Transactions over keys that lie on many nodes, in the order of their stamps, which is also the
-// order in which they happened. A stamp is a time that has not come yet anywhere, and a transaction
-// is done when it has passed everywhere. So whoever begins later gets a later stamp, without asking
-// anybody, and reads as of now need no locks.
+// Externally consistent transactions over partitioned keys. A commit timestamp is no earlier than
+// TT.now().latest, and commit wait delays the result until it has passed on every node. So a
+// transaction that starts later gets a later timestamp without any communication, and read-only
+// transactions need no locks.
 //
-// Those that write lock their keys and commit in two phases. A key that is locked is refused, so
-// nobody waits for anybody in a cycle. A node that finds a lock that was left behind asks the
-// coordinator; what it does not know was undone.
+// Read-write transactions lock their keys and use two-phase commit. A lock conflict aborts at once,
+// so there are no deadlocks. A node that finds a stale lock asks the coordinator, which presumes
+// abort for a transaction that it does not know.
+//
+// Messages:
+// - ask_time -> time: polls the first node's clock
+// - prepare -> prepared: locks keys, and returns the values read and the prepare timestamp
+// - ask_fate, outcome: a transaction's commit timestamp, or 0 if it aborted
+// - read -> values: a lock-free snapshot read
 //
 // Source: Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012).
 #include <fmt/format.h>
@@ -26,13 +32,6 @@
 #include "targets/spanner/options.hpp"
 
 namespace faultrig::spanner {
-
-// What spanner nodes say to each other and write to their disks.
-//
-//   ask_time -> time        of the first node's clock
-//   prepare -> prepared     lock these keys; what was read, and from which stamp on it may commit
-//   ask_fate, outcome       how a transaction has ended: its stamp, or 0 for one that was undone
-//   read -> values          as of a stamp, without locks
 
 using Stamp = std::int64_t;  // nanoseconds of the first node's clock
 
@@ -194,106 +193,6 @@ namespace {
 constexpr TimerId tick = 1;
 
 }  // namespace
-
-// The keys of a node, their locks and their versions.
-
-const Value& SpannerNode::value_at(const Value& key, Stamp stamp) const {
-  static const Value none;
-  const auto versions = values_.find(key);
-  if (versions == values_.end()) return none;
-  const auto next = versions->second.upper_bound(stamp);
-  return next == versions->second.begin() ? none : std::prev(next)->second;
-}
-
-void SpannerNode::handle(Place from, const Prepare& prepare) {
-  const std::int64_t number = prepare.transaction;
-  if (ended_.contains(number) || locks_.contains(number)) return;  // the network repeats itself
-  const auto is_taken = [&](const Access& access) { return locked_.contains(access.key); };
-  if (!knows_time() || std::ranges::any_of(prepare.accesses, is_taken)) {
-    ended_.insert(number);
-    return tell(from, Prepared{number, 0, {}});
-  }
-  Prepared prepared{number, std::max(promised_ + 1, time().latest), prepare.accesses};
-  promised_ = prepared.stamp;
-  std::map<Value, Value> written;
-  for (Access& access : prepared.accesses) {
-    locked_[access.key] = number;
-    if (access.is_write) {
-      written[access.key] = access.value;
-    } else {
-      const auto own = written.find(access.key);
-      access.value = own == written.end() ? value_at(access.key, largest_field) : own->second;
-    }
-  }
-  const Locked locked{from, prepared};
-  locks_[number] = {locked, now()};
-  add(locked, {prepared, from});
-}
-
-void SpannerNode::apply(const Outcome& outcome) {
-  ended_.insert(outcome.transaction);
-  const auto lock = locks_.find(outcome.transaction);
-  if (lock == locks_.end()) return;
-  for (const Access& access : lock->second.locked.prepared.accesses) {
-    locked_.erase(access.key);
-    if (access.is_write && outcome.stamp > 0) values_[access.key][outcome.stamp] = access.value;
-  }
-  locks_.erase(lock);
-}
-
-void SpannerNode::handle(Place, const Outcome& outcome) {
-  if (!locks_.contains(outcome.transaction)) {
-    ended_.insert(outcome.transaction);  // it may come before the question
-    return;
-  }
-  apply(outcome);
-  add(outcome);
-  answer_readers();
-}
-
-void SpannerNode::ask_for_fates() {
-  std::vector<std::pair<Place, std::int64_t>> left_behind;
-  for (auto& [number, lock] : locks_) {
-    if (now() - lock.since < std::chrono::milliseconds(config_.request_ms) / 4) continue;
-    lock.since = now();
-    left_behind.emplace_back(lock.locked.coordinator, number);
-  }
-  for (const auto& [coordinator, number] : left_behind) tell(coordinator, AskFate{number});
-}
-
-void SpannerNode::handle(Place from, const Read& read) {
-  readers_.push_back({from, read, now()});
-  answer_readers();
-}
-
-// A transaction that is prepared may commit before the stamp of a read, and then belongs to it.
-void SpannerNode::answer_readers() {
-  std::vector<Reader> readers;
-  readers.swap(readers_);
-  for (Reader& reader : readers) {
-    const Stamp stamp = reader.read.stamp;
-    const auto may_change = [&](const Access& access) {
-      const auto lock = locked_.find(access.key);
-      return lock != locked_.end() && locks_.at(lock->second).locked.prepared.stamp <= stamp;
-    };
-    const bool waits = std::ranges::any_of(reader.read.accesses, may_change);
-    if (waits && !bugs_.has(Bug::spanner_reads_past_locks)) {
-      if (now() - reader.since < std::chrono::seconds(2)) readers_.push_back(std::move(reader));
-      continue;
-    }
-    Values values{reader.read.transaction, reader.read.accesses};
-    for (Access& access : values.accesses) access.value = value_at(access.key, stamp);
-    // What commits from now on gets a later stamp, also after a restart.
-    promised_ = std::max(promised_, stamp);
-    add(Promised{promised_}, {values, reader.from});
-  }
-}
-
-// spanner for a simulation (harness/node/simulated_target.hpp).
-
-SimulatedTarget simulated_target() {
-  return simulated_target_of<SpannerNode>("spanner", config_options(), bugs_named);
-}
 
 std::string SpannerNode::describe() const {
   return fmt::format("{} transactions, {} with locks, {} keys", transactions_.size(), locks_.size(),
@@ -478,6 +377,106 @@ void SpannerNode::answer_client(Transaction& transaction) {
     steps.push_back(Value::list({access.is_write ? "w" : "r", access.key, access.value}));
   }
   answer(transaction.client, {{"type", "txn_ok"}, {"txn", Value(std::move(steps))}});
+}
+
+// --- a shard: keys, locks and versions ---
+
+const Value& SpannerNode::value_at(const Value& key, Stamp stamp) const {
+  static const Value none;
+  const auto versions = values_.find(key);
+  if (versions == values_.end()) return none;
+  const auto next = versions->second.upper_bound(stamp);
+  return next == versions->second.begin() ? none : std::prev(next)->second;
+}
+
+void SpannerNode::handle(Place from, const Prepare& prepare) {
+  const std::int64_t number = prepare.transaction;
+  if (ended_.contains(number) || locks_.contains(number)) return;  // the network repeats itself
+  const auto is_taken = [&](const Access& access) { return locked_.contains(access.key); };
+  if (!knows_time() || std::ranges::any_of(prepare.accesses, is_taken)) {
+    ended_.insert(number);
+    return tell(from, Prepared{number, 0, {}});
+  }
+  Prepared prepared{number, std::max(promised_ + 1, time().latest), prepare.accesses};
+  promised_ = prepared.stamp;
+  std::map<Value, Value> written;
+  for (Access& access : prepared.accesses) {
+    locked_[access.key] = number;
+    if (access.is_write) {
+      written[access.key] = access.value;
+    } else {
+      const auto own = written.find(access.key);
+      access.value = own == written.end() ? value_at(access.key, largest_field) : own->second;
+    }
+  }
+  const Locked locked{from, prepared};
+  locks_[number] = {locked, now()};
+  add(locked, {prepared, from});
+}
+
+void SpannerNode::apply(const Outcome& outcome) {
+  ended_.insert(outcome.transaction);
+  const auto lock = locks_.find(outcome.transaction);
+  if (lock == locks_.end()) return;
+  for (const Access& access : lock->second.locked.prepared.accesses) {
+    locked_.erase(access.key);
+    if (access.is_write && outcome.stamp > 0) values_[access.key][outcome.stamp] = access.value;
+  }
+  locks_.erase(lock);
+}
+
+void SpannerNode::handle(Place, const Outcome& outcome) {
+  if (!locks_.contains(outcome.transaction)) {
+    ended_.insert(outcome.transaction);  // it may come before the question
+    return;
+  }
+  apply(outcome);
+  add(outcome);
+  answer_readers();
+}
+
+void SpannerNode::ask_for_fates() {
+  std::vector<std::pair<Place, std::int64_t>> left_behind;
+  for (auto& [number, lock] : locks_) {
+    if (now() - lock.since < std::chrono::milliseconds(config_.request_ms) / 4) continue;
+    lock.since = now();
+    left_behind.emplace_back(lock.locked.coordinator, number);
+  }
+  for (const auto& [coordinator, number] : left_behind) tell(coordinator, AskFate{number});
+}
+
+void SpannerNode::handle(Place from, const Read& read) {
+  readers_.push_back({from, read, now()});
+  answer_readers();
+}
+
+// A transaction that is prepared may commit before the stamp of a read, and then belongs to it.
+void SpannerNode::answer_readers() {
+  std::vector<Reader> readers;
+  readers.swap(readers_);
+  for (Reader& reader : readers) {
+    const Stamp stamp = reader.read.stamp;
+    const auto may_change = [&](const Access& access) {
+      const auto lock = locked_.find(access.key);
+      return lock != locked_.end() && locks_.at(lock->second).locked.prepared.stamp <= stamp;
+    };
+    const bool waits = std::ranges::any_of(reader.read.accesses, may_change);
+    if (waits && !bugs_.has(Bug::spanner_reads_past_locks)) {
+      if (now() - reader.since < std::chrono::seconds(2)) readers_.push_back(std::move(reader));
+      continue;
+    }
+    Values values{reader.read.transaction, reader.read.accesses};
+    for (Access& access : values.accesses) access.value = value_at(access.key, stamp);
+    // What commits from now on gets a later stamp, also after a restart.
+    promised_ = std::max(promised_, stamp);
+    add(Promised{promised_}, {values, reader.from});
+  }
+}
+
+// --- simulation ---
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<SpannerNode>("spanner", config_options(), bugs_named);
 }
 
 }  // namespace faultrig::spanner

@@ -1,11 +1,11 @@
-// A key-value store on Tendermint: of 3f + 1 nodes f may lie. In each round one node proposes a
-// block, and all vote twice. A quorum of prevotes lets a node precommit the block, which locks it;
-// a quorum of precommits decides. A locked node prevotes another block only if the proposal brings
-// a quorum of prevotes for it that is not older than the lock.
+// A key-value store on Tendermint, which tolerates f Byzantine nodes out of 3f + 1. In each round
+// one node proposes a block, and all vote twice. After a quorum of prevotes, a node locks and
+// precommits the block, and a quorum of precommits decides it. A locked node prevotes another block
+// only if the proposal has a quorum of prevotes for it that is no older than the lock.
 //
-// The paper relies on gossip, which brings every message to everybody. Here a node that does not
-// get on repeats its own, and takes a vote of a later step as a sign that its sender is done with
-// the earlier ones. That only starts timers.
+// The paper relies on gossip to deliver every message to every node. Here a stalled node resends
+// its own messages, and takes a vote for a later step to mean that its sender has finished the
+// earlier ones. That inference only starts timers.
 //
 // Source: Buchman, Kwon, Milosevic, "The latest gossip on BFT consensus" (2018), Algorithm 1.
 #include <fmt/format.h>
@@ -127,50 +127,7 @@ class TendermintNode final : public WriteAheadNode<TendermintNode, PeerMessage, 
 
 namespace {
 
-// tendermint_kv for a simulation (harness/node/simulated_target.hpp).
-
-// A node that has precommitted a block prevotes no other without a proof that is as new.
-class LockWatch final : public ClusterObserver {
- public:
-  void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
-    const auto* node = static_cast<const TendermintNode*>(nodes[stepped]);
-    if (node == nullptr) return;
-    const Ballot* lock = nullptr;
-    for (const auto& [stage, vote] : node->votes()) {
-      const Ballot& ballot = vote.ballot;
-      if (!ballot.block) continue;
-      if (ballot.step == precommit) lock = &ballot;
-      if (ballot.step == precommit || lock == nullptr || vote.proof_round >= lock->round ||
-          hash_of(ballot.block) == hash_of(lock->block)) {
-        continue;
-      }
-      findings_.report("lock",
-                       fmt::format("{} has precommitted a block in round {} of height {}, and "
-                                   "prevotes another in round {}",
-                                   node->name(), lock->round, ballot.height, ballot.round),
-                       {vote.proof_round > 0 ? "with an older proof" : "without a proof"});
-    }
-  }
-  void on_request(const Message&) override {}
-  void on_reply(const Message&) override {}
-  const std::vector<Violation>& violations() const override { return findings_.violations(); }
-
- private:
-  Findings findings_;
-};
-
 }  // namespace
-
-SimulatedTarget simulated_target() {
-  SimulatedTarget target =
-      simulated_target_of<TendermintNode, LockWatch>("tendermint_kv", config_options(), bugs_named);
-  target.check = [](const NodeSettings& settings, const Surroundings& around) {
-    const Config config = config_from(settings, config_options(), "tendermint_kv");
-    check_byzantine_nodes({config.silent, config.equivocates, config.forks}, around.nodes,
-                          "`silent`, `equivocates` and `forks`");
-  };
-  return target;
-}
 
 std::string TendermintNode::describe() const {
   return fmt::format("height {}, round {}, locked in {}", ledger_.height(), open_.round.number,
@@ -404,6 +361,53 @@ void TendermintNode::handle(Place, const Decisions& decisions) {
   for (const Votes& quorum : decisions.quorums) {
     if (decides(quorum)) decide(quorum);
   }
+}
+
+// --- simulation ---
+
+namespace {
+
+// A node that has precommitted a block prevotes no other without a proof that is as new.
+class LockWatch final : public ClusterObserver {
+ public:
+  void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
+    const auto* node = static_cast<const TendermintNode*>(nodes[stepped]);
+    if (node == nullptr) return;
+    const Ballot* lock = nullptr;
+    for (const auto& [stage, vote] : node->votes()) {
+      const Ballot& ballot = vote.ballot;
+      if (!ballot.block) continue;
+      if (ballot.step == precommit) lock = &ballot;
+      if (ballot.step == precommit || lock == nullptr || vote.proof_round >= lock->round ||
+          hash_of(ballot.block) == hash_of(lock->block)) {
+        continue;
+      }
+      findings_.report("lock",
+                       fmt::format("{} has precommitted a block in round {} of height {}, and "
+                                   "prevotes another in round {}",
+                                   node->name(), lock->round, ballot.height, ballot.round),
+                       {vote.proof_round > 0 ? "with an older proof" : "without a proof"});
+    }
+  }
+  void on_request(const Message&) override {}
+  void on_reply(const Message&) override {}
+  const std::vector<Violation>& violations() const override { return findings_.violations(); }
+
+ private:
+  Findings findings_;
+};
+
+}  // namespace
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<TendermintNode, LockWatch>("tendermint_kv", config_options(), bugs_named);
+  target.check = [](const NodeSettings& settings, const Surroundings& around) {
+    const Config config = config_from(settings, config_options(), "tendermint_kv");
+    check_byzantine_nodes({config.silent, config.equivocates, config.forks}, around.nodes,
+                          "`silent`, `equivocates` and `forks`");
+  };
+  return target;
 }
 
 }  // namespace faultrig::tendermint_kv
