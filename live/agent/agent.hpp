@@ -1,9 +1,10 @@
-// The agent: what acts on one remote host for a control process that may vanish at any time.
+// The agent: the program that controls one remote host for a control process that may disappear at
+// any time.
 //
-// It serves protocol.hpp on a pair of descriptors, starts the node's program through a spawn server
-// of its own and cuts links with packet_filter. It holds a lease: when the channel closes, when
-// nothing was asked for so long, or when it is told to (SIGTERM), it ends the node, undoes every
-// fault and removes the run's folder. undo.hpp does the same should it be killed.
+// It serves protocol.hpp on a pair of descriptors, starts the node's program through its own spawn
+// server, and cuts links with packet_filter.hpp. It works under a lease: when the channel closes,
+// when no request arrives for the length of the lease, or on SIGTERM, it kills the node, undoes
+// every fault and removes the run's folder. If the agent is killed, undo.hpp does the same.
 #pragma once
 
 #include <chrono>
@@ -13,16 +14,14 @@
 
 namespace faultrig::live {
 
-// The exit code: 0 when it was told to end, 1 when the control process went.
+// Runs the agent and returns its exit code: 0 if it was asked to stop, 1 if it lost the control
+// process.
 int serve_agent(const AgentPlace& place, ClockState& clock, int in, int out,
                 std::chrono::milliseconds lease = agent_lease);
 
-// An ordinary user may make PID and mount namespaces inside a user namespace of its own, in which
-// it is root; the network stays the host's, so links cannot be cut from there.
-// Implemented in user_namespace.cpp.
-
-// Enters a user namespace when this process may not make namespaces as it is. Call before any
-// thread exists. Throws EnvironmentError with the remedy.
+// Enters a new user namespace, as its root, if this process may not create PID and mount namespaces
+// otherwise. The network stays the host's, so links cannot be cut from there. Call it before any
+// thread exists. Throws EnvironmentError with a remedy. Defined in user_namespace.cpp.
 void gain_namespace_rights();
 
 }  // namespace faultrig::live

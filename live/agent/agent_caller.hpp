@@ -1,10 +1,10 @@
-// The control side of one agent: a thread that owns the stream to it, carries requests to it, and
-// in between asks every few milliseconds for news, which keeps the agent's lease alive. Files that
-// grow there (a node's log, its trace) are copied to files here.
+// The control process's RPC client for one agent. A thread owns the stream to the agent and sends
+// one request at a time. Between requests it polls with `news` every few milliseconds, which renews
+// the agent's lease and copies growing remote files (a node's log and trace) to local ones.
 //
-// One request at a time. When the agent is lost, every call says so at once from then on. An agent
-// whose host we reset is not lost: the thread waits until the host answers on another boot, and
-// starts the agent anew in the folder, which must have outlasted the reset (agent_reset.cpp).
+// Once the agent is lost, every call fails immediately. An agent whose host we reset does not count
+// as lost: the thread waits until the host responds with a new boot id, and restarts the agent in
+// the run's folder, which must have survived the reset (agent_reset.cpp).
 #pragma once
 
 #include <chrono>
@@ -27,78 +27,83 @@
 
 namespace faultrig::live {
 
-// What a host says of itself after a reset.
+// What a host reports after a reset.
 struct BootReport {
-  std::string boot;                 // its boot id; empty: it did not say
-  bool has_folder = false;          // what the run put there is there still
-  std::vector<std::int64_t> sizes;  // of the files that are followed
+  std::string boot;                 // its boot id; empty if it did not report one
+  bool has_folder = false;          // the run's folder has survived
+  std::vector<std::int64_t> sizes;  // the sizes of the followed files
 };
 
-// The way to an agent, used by one thread. All throw EnvironmentError.
+// A byte stream to an agent, used by one thread. All members throw EnvironmentError.
 class AgentStream {
  public:
   virtual ~AgentStream() = default;
-  // Gets the agent to where it greets.
+  // Installs and starts the agent, which then sends its greeting.
   virtual void bring_up() {}
-  // The same where everything but the agent is there already: after a reset.
+  // Restarts the agent after a host reset, when its files are already in place.
   virtual void bring_up_again() { bring_up(); }
-  // It has answered for the first time.
+  // Called when the agent has responded for the first time.
   virtual void is_up() {}
-  // In place of all others, as long as a host boots.
+  // Asks a host that was reset whether it is back. While it boots, this replaces the other calls.
   virtual BootReport ask_for_boot(const std::vector<FollowedFile>&) { return {}; }
   virtual void write(std::string_view bytes, std::chrono::milliseconds timeout) = 0;
-  // What has come, waiting for it; empty when nothing came in time. Throws when it has ended.
+  // Waits for bytes and returns them, or an empty string on timeout. Throws if the stream has
+  // ended.
   virtual std::string read(std::chrono::milliseconds timeout) = 0;
-  // Any thread, often: ends a step that takes longer than it may.
+  // Aborts the current step if it is past its deadline. Called often, from any thread.
   virtual void enforce_deadline() {}
 };
 
-// What it takes to reset a host.
+// The settings for resetting a host.
 struct ResetPlan {
-  std::chrono::seconds boot_patience{};  // until it answers again
-  std::string folder;                    // which has to outlast it
+  std::chrono::seconds boot_patience{};  // how long the host may take to respond again
+  std::string folder;                    // the run's folder, which must survive the reset
 };
 
 class AgentCaller {
  public:
-  // `where` is how messages call it: "host 10.0.0.1 (node n1)". `open` is called by the thread.
+  // `where` names the agent in messages: "host 10.0.0.1 (node n1)". `open` is called on the new
+  // thread.
   AgentCaller(std::string where, std::vector<FollowedFile> follow,
               std::function<std::unique_ptr<AgentStream>()> open, ResetPlan reset = {},
               std::chrono::milliseconds news_interval = std::chrono::milliseconds(20));
   // Tells the agent to undo everything, and waits for that.
   virtual ~AgentCaller();
-  // Begins with that, so that several do it at once.
+  // Starts the destructor's shutdown without waiting, so that several agents shut down in parallel.
   void begin_end();
   AgentCaller(const AgentCaller&) = delete;
   AgentCaller& operator=(const AgentCaller&) = delete;
 
-  // Throws EnvironmentError.
+  // Waits until the agent has started, and returns its response to `hello`. Throws
+  // EnvironmentError.
   HelloAnswer wait_until_up();
-  // False while the host boots. Throws EnvironmentError when it is lost.
+  // Returns false while the host boots. Throws EnvironmentError if the agent is lost.
   bool is_up();
-  // Resets the host, see AgentVerb::power_off: when this returns, nothing of it runs any more.
-  // Throws EnvironmentError when it is refused.
+  // Resets the host (AgentVerb::power_off). None of its processes runs when this returns. Throws
+  // EnvironmentError if the agent refuses.
   void reset() { ask({AgentVerb::power_off}); }
 
-  // begin() for several and then finish() for each lets them work at once.
+  // Sends a request without waiting for the response, so that several agents can work in parallel.
   void begin(AgentMessage request, std::chrono::milliseconds timeout = usual_patience);
-  // The `done` answer. Throws EnvironmentError for a refusal, and when the agent is lost.
+  // Waits for the response to that request. Throws EnvironmentError if the agent refuses or is
+  // lost.
   AgentMessage finish();
   AgentMessage ask(AgentMessage request, std::chrono::milliseconds timeout = usual_patience) {
     begin(std::move(request), timeout);
     return finish();
   }
 
-  // As of the last news, which are asked for after every request that changes it. Throws
-  // EnvironmentError when the agent is lost.
+  // Returns the node's status as of the last poll. A poll follows every request that changes the
+  // status. Throws EnvironmentError if the agent is lost.
   NodeStatus status();
   const std::string& where() const { return where_; }
 
   static constexpr std::chrono::milliseconds usual_patience{5'000};
 
  private:
-  enum class Parting { ended, reset };
+  enum class Parting { ended, reset };  // why `serve` returned
   void run();
+  // Opens a stream, and publishes it in `stream_` while `body` runs.
   void in_stream(const std::function<void(AgentStream&)>& body);
   void greet(AgentStream& stream);
   Parting serve(AgentStream& stream);
@@ -106,9 +111,12 @@ class AgentCaller {
                         std::chrono::milliseconds timeout);
   void ask_for_news(AgentStream& stream);
   void wait_for(std::unique_lock<std::mutex>& lock, const std::function<bool()>& condition);
-  // --- agent_reset.cpp ---
+  // The next three are defined in agent_reset.cpp.
+  //
+  // Sends `power_off`. Returns the agent's refusal, or nothing if the host has gone down.
   std::optional<AgentMessage> refusal_to_reset(AgentStream& stream);
   void await_boot();
+  // Rewinds the followed files that the reset has truncated.
   void adopt_files(const std::vector<std::int64_t>& sizes);
 
   const std::string where_;
@@ -116,16 +124,16 @@ class AgentCaller {
   std::function<std::unique_ptr<AgentStream>()> open_;
   ResetPlan reset_;
   std::chrono::milliseconds news_interval_;
-  std::string boot_;                        // the host's boot id, the last text of its hello
-  std::chrono::milliseconds round_trip_{};  // of the last news, rounded up
+  std::string boot_;                        // the host's boot id, from its `hello`
+  std::chrono::milliseconds round_trip_{};  // the duration of the last poll, rounded up
   AgentReader reader_{false};
 
-  std::mutex mutex_;  // of all below
+  std::mutex mutex_;  // guards all members below
   std::condition_variable changed_;
-  AgentStream* stream_ = nullptr;  // while the thread has one
+  AgentStream* stream_ = nullptr;  // null while the thread has no stream
   std::optional<AgentMessage> hello_;
   std::optional<AgentMessage> request_;
-  std::uint64_t ticket_ = 0;  // of the last request: an answer to one that was given up is not its
+  std::uint64_t ticket_ = 0;  // numbers the requests, so that a late response is discarded
   std::chrono::milliseconds patience_{};
   std::optional<AgentMessage> answer_;
   NodeStatus status_;

@@ -1,8 +1,8 @@
-// The links between nodes that have an agent each, and to the one client machine, which has none:
-// which agent does what to which packets, and what it counted.
+// Link faults for backends on which every node has an agent and the single client host has none.
+// This decides which agent applies each rule, and combines the agents' packet counters.
 //
-// Packets are cut where they arrive; what goes to a client is stopped where it leaves. All but cuts
-// and loss is done where packets leave, between nodes only.
+// Cuts and packet loss are applied at the receiver, or at the sender if the receiver is the client.
+// All other faults are applied at the sender, and only between nodes.
 #pragma once
 
 #include <chrono>
@@ -21,7 +21,8 @@
 
 namespace faultrig::live {
 
-// Does it for all although some refuse; what the first one said.
+// Calls `step` for every element, even if some calls throw EnvironmentError. Returns the first such
+// error.
 template <typename Things, typename Step>
 std::optional<EnvironmentError> first_refusal(Things& things, const Step& step) {
   std::optional<EnvironmentError> refused;
@@ -35,17 +36,17 @@ std::optional<EnvironmentError> first_refusal(Things& things, const Step& step) 
   return refused;
 }
 
-// The same, thrown.
+// Calls `step` for every element, and then throws the first EnvironmentError, if there was one.
 template <typename Things, typename Step>
 void for_all(Things& things, const Step& step) {
   if (const auto refused = first_refusal(things, step)) throw EnvironmentError(*refused);
 }
 
-// Why something cannot be done to them; empty where it can.
+// For each kind of link fault, why it is unsupported; empty if it is supported.
 struct LinkObstacles {
-  std::string filter;   // no cuts, and nothing else
-  std::string packet;   // nothing that is more than a cut
-  std::string clients;  // nothing on links of clients
+  std::string filter;   // all link faults, even cuts
+  std::string packet;   // packet faults other than cuts
+  std::string clients;  // faults on the clients' links
   std::string jam;
 };
 
@@ -56,22 +57,24 @@ class LinkAgent {
   // `agent` returns nullptr while the agent is away.
   explicit LinkAgent(std::function<AgentCaller*()> agent) : agent_(std::move(agent)) {}
 
-  // Both are active until they are asked for anew with the same name, or healed.
+  // Both apply a rule, which stays active until it is healed or another one for that link replaces
+  // it.
   void impose(const LinkRequest& request);
   void impose(const ShapeRequest& request);
   LinkCounters counters(const CountersRequest& request);
-  // Several heal, or probe, at once: begin for each, then finish, which gives the answer. That is
-  // empty if the agent is away.
+  // `begin` sends a request and `finish` waits for the response, so that several agents can heal or
+  // probe in parallel. The response is empty if the agent is away.
   void begin(AgentMessage request, std::chrono::milliseconds timeout);
   AgentMessage finish();
 
-  // Call the first before an agent goes away, and the second with its successor.
+  // Call this before an agent goes away, so that its packet counts are not lost.
   void save_counters();
+  // Applies the active rules again on the agent's successor.
   void restore(AgentCaller& agent);
 
  private:
   std::function<AgentCaller*()> agent_;
-  AgentCaller* asked_ = nullptr;  // by begin
+  AgentCaller* asked_ = nullptr;  // the agent that `begin` sent its request to
   std::map<std::pair<FilterSide, std::string>, LinkRequest> cuts_;
   std::map<std::string, ShapeRequest> shapes_;  // by peer
   std::map<std::pair<FilterSide, std::string>, LinkCounters> saved_;
@@ -88,7 +91,8 @@ class AgentLinks final : public LinkControl {
     add(node, own_agents_.emplace_back([&agent] { return &agent; }));
   }
 
-  // Answers for cuts, rejects, jams, packet faults and links of clients.
+  // Returns why cuts, rejects, jams, packet faults or faults on client links are unsupported, or an
+  // empty string if they are supported.
   std::string cannot(Capability capability) const;
 
   void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override;
@@ -97,8 +101,8 @@ class AgentLinks final : public LinkControl {
   void heal_links() override;
 
   using Places = std::vector<std::pair<std::string, NodeAddress>>;
-  // Every node of `nodes` connects to all others. Meanwhile the client connects to each of
-  // `client_targets`, from `client_space` (nullptr: from here).
+  // Measures connectivity: each of `nodes` connects to all the others, while the client connects to
+  // each of `client_targets` from the namespace `client_space` (ours if null).
   Connectivity probe(const Places& nodes, const Places& client_targets,
                      const NetworkNamespace* client_space, std::chrono::milliseconds timeout);
 
@@ -108,21 +112,21 @@ class AgentLinks final : public LinkControl {
   bool cuts_at_sender = false;
 
  private:
-  // Where a link is cut, and what it is called there.
+  // The agent that cuts a link, and the direction and peer name by which that agent knows it.
   struct CutPlace {
     LinkAgent& agent;
     FilterSide side;
     std::string name;
   };
-  // UsageError when there is no such node.
+  // Throws UsageError if there is no such node.
   LinkAgent& agent(const std::string& node) const;
   CutPlace place_of(const std::string& from, const std::string& to) const;
   bool has_client(const std::string& from, const std::string& to) const {
     return from == client_ || to == client_;
   }
   void shape(const std::string& from, const std::string& to, const LinkRule& rule);
-  // begin() and then finish() for all nodes, also where some refuse; throws what the first one
-  // said.
+  // Calls `begin` for all nodes, then `meanwhile`, then `finish` for all nodes, even if some fail.
+  // Throws the first error.
   void ask_all(const std::vector<std::string>& nodes,
                const std::function<void(const std::string&, LinkAgent&)>& begin,
                const std::function<void()>& meanwhile,
@@ -132,7 +136,8 @@ class AgentLinks final : public LinkControl {
   std::list<LinkAgent> own_agents_;  // for agents that are never away
   std::vector<std::pair<std::string, LinkAgent*>> agents_;
   std::map<std::pair<std::string, std::string>, LinkRule> rules_;
-  // As sent; nothing where that was refused, so anything may be in force.
+  // The last shaping rule sent for each link; nullopt if it was refused, so the link's state is
+  // unknown.
   std::map<std::pair<std::string, std::string>, std::optional<std::vector<std::string>>> shapes_;
 };
 

@@ -1,4 +1,4 @@
-// A file there that is copied to one here as it grows: both ends of AgentVerb::news.
+// Copies a remote file to a local one as it grows. These are the two ends of AgentVerb::news.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,15 @@ namespace faultrig::live {
 struct FollowedFile {
   std::string remote;
   std::filesystem::path local;
-  std::int64_t offset = 0;  // that is here
+  std::int64_t offset = 0;  // how many bytes have been copied
 };
 
-// There: what each file has from its offset on, most_agent_news at most. A file that has become
-// shorter was begun anew, so its piece begins at 0. Paths are taken from `folder`.
+// Reads each requested file from its offset, up to `most_agent_news` bytes. Runs in the agent. A
+// file that has shrunk is read from the start again. Paths are relative to `folder`.
 std::vector<NewsAnswer::Piece> news_of(const NewsRequest& request,
                                        const std::filesystem::path& folder);
 
-// Here. Throws EnvironmentError when the copy cannot be written.
+// Appends a received chunk to the local copy. Throws EnvironmentError if the write fails.
 void append_news(FollowedFile& file, const NewsAnswer::Piece& news);
 
 }  // namespace faultrig::live

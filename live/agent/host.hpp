@@ -1,4 +1,4 @@
-// What an agent does for each request; agent.hpp has the loop around it.
+// The request handlers of a host's agent. The loop that calls them is in agent.hpp.
 #pragma once
 
 #include <memory>
@@ -20,22 +20,25 @@ class AgentHost {
  public:
   // Call while the process has one thread.
   AgentHost(const AgentPlace& place, ClockState& clock);
-  // Never throws for what the request says or the machine refuses: that is an answer.
+  // Executes a request. An invalid request or a system error gives a `refused` response, not an
+  // exception.
   AgentMessage handle(const AgentMessage& request);
-  // Ends the node, undoes every fault, removes the folder.
+  // Kills the node, undoes every fault and removes the run's folder.
   void undo();
 
  private:
   AgentMessage answer(const AgentMessage& request);
   HelloAnswer hello();
   SetUpAnswer set_up(const SetUpRequest& request);
+  // Prepares clock faults, if `is_to_lie` asks for them. Returns why they are unsupported, or an
+  // empty string.
   std::string set_up_clock(const std::vector<std::string>& other_boots, bool is_to_lie);
   void start(const StartRequest& request);
-  void tell(const StartRequest& request);
-  AgentMessage told();
+  void tell(const StartRequest& request);  // starts the program for a membership change
+  AgentMessage told();                     // returns that program's status and last line
   std::vector<std::string> remarks() const;
   NewsAnswer news(const NewsRequest& request);
-  void make_durable();
+  void make_durable();  // syncs the file system of the run's folder
   [[noreturn]] void power_off();
   void set_clock(const ClockSetting& setting);
   std::chrono::nanoseconds clock_offset();
@@ -43,16 +46,18 @@ class AgentHost {
   AgentPlace place_;
   ClockState& clock_state_;
   HostClock kernel_clock_;
-  bool sets_kernel_clock_ = false;  // for jumps and drifts; else the node's clock shows them
-  NodeClocks node_clocks_;          // of our one node, where it has one
-  std::string no_node_clock_;       // why it can have none
+  // jumps and drifts change the kernel's clock, not `node_clocks_`
+  bool sets_kernel_clock_ = false;
+  NodeClocks node_clocks_;     // holds our node's clock, if it has one
+  std::string no_node_clock_;  // why the node cannot have its own clock; empty if it can
   std::string no_power_off_ = "nobody has said who else runs on its kernel";
   std::unique_ptr<SpawnServer> server_;
-  // Where they are the node, what `server_` runs only watches it, and no fault strikes that.
+  // Set if the node consists of systemd units. `server_` then runs only a monitor, which faults do
+  // not affect.
   std::optional<HostUnits> units_;
   LinkHost links_;
   std::string node_ = "node";
-  std::filesystem::path told_in_;  // the log of what tells the system of its members
+  std::filesystem::path told_in_;  // the log of the program for a membership change
 };
 
 }  // namespace faultrig::live

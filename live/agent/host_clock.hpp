@@ -1,11 +1,12 @@
-// The wall clock of a host that may be spoilt (a VM made for it): set ahead or back, run too fast
-// or too slow, and put right again.
+// Injects jumps and drift into the kernel's wall clock on a disposable host, such as a VM made for
+// the test, and restores the clock afterwards.
 //
-// True time is what the clock showed at the first change plus what CLOCK_MONOTONIC_RAW, which
-// nobody steers, has counted since. The drift is the kernel's tick length (100 ppm a step) and
-// frequency (the rest), so it bends the monotonic clock as well. The state lies in a page that a
-// watching process shares, which can put the clock right when we are gone.
-// Source: clock_settime(2), adjtimex(2). A time daemon on the host works against all this.
+// The true time is the clock's reading at the first change plus the time that has since passed on
+// CLOCK_MONOTONIC_RAW, which cannot be adjusted. Drift is set through the kernel's tick length (in
+// steps of 100 ppm) and frequency (the remainder), so it affects the monotonic clock too. The state
+// is in a page shared with a watcher process, which restores the clock if the agent dies. A time
+// daemon on the host counteracts these faults.
+// Source: clock_settime(2), adjtimex(2).
 #pragma once
 
 #include <sys/timex.h>
@@ -18,7 +19,7 @@
 
 namespace faultrig::live {
 
-// What the clock needs of the kernel; the errno of a refusal, else 0.
+// The system calls that HostClock uses. Those that return an int return 0 or an errno.
 class ClockCalls {
  public:
   virtual ~ClockCalls() = default;
@@ -28,28 +29,28 @@ class ClockCalls {
 };
 ClockCalls& kernel_clock_calls();
 
-// Plain data without pointers: shared between two processes.
+// What is needed to restore the clock. Two processes share it, so it contains no pointers.
 struct ClockState {
   bool is_changed = false;
   std::int64_t wall_at_raw_zero = 0;  // true wall time minus raw monotonic time, nanoseconds
-  long tick = 0, frequency = 0;       // as they were
+  long tick = 0, frequency = 0;       // the kernel's settings before the first change
 };
 
 class HostClock {
  public:
-  static constexpr std::int64_t farthest_ppm = 99'000;  // the kernel takes 10 % at most
+  static constexpr std::int64_t farthest_ppm = 99'000;  // the kernel allows a drift of at most 10 %
 
   HostClock(ClockState& state, ClockCalls& calls) : state_(state), calls_(calls) {}
   // Throws EnvironmentError.
   void set(const ClockSetting& setting);
-  // How far the wall clock is from the true time.
+  // Returns the wall clock's offset from the true time.
   std::chrono::nanoseconds offset();
-  // Does nothing when nothing was changed. Never throws.
+  // Restores the true time and rate, if they were changed. Never throws.
   void restore();
 
  private:
   std::chrono::nanoseconds true_time();
-  void remember();
+  void remember();  // fills in `state_` before the first change
   ClockState& state_;
   ClockCalls& calls_;
 };

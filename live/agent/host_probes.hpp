@@ -1,6 +1,8 @@
-// What a host can do for its node, found out by doing it, with nothing left behind.
+// Finds out which faults a host supports, by trying them in ways that leave nothing behind. The
+// kernel's part is defined in own_kernel.cpp.
 //
-// Each returns why it cannot be; the empty string when it can.
+// Each `..._obstacle` function returns why a feature is unsupported, or an empty string if it
+// works.
 #pragma once
 
 #include <filesystem>
@@ -11,42 +13,39 @@
 
 namespace faultrig::live {
 
-// A program in namespaces of its own; `clock` as in NodeProgram. Throws EnvironmentError.
+// Runs a test program in its own namespaces. `clock` is as in NodeProgram. Throws EnvironmentError.
 void run_probe_program(SpawnServer& server, int clock = -1);
 
-// A program that follows a clock of its node's.
+// Checks that a program can be given a per-node clock.
 std::string node_clock_obstacle(SpawnServer& server);
-// A time since boot of the node's own.
+// Checks that a node can be given its own uptime.
 std::string boot_time_obstacle();
-// The kernel's own wall clock, set: for which we ask it to run on as it does.
+// Checks that we may adjust the kernel's wall clock, by setting its rate to the current value.
 std::string kernel_clock_obstacle();
 
-// Whether a host's kernel is the host's alone, so that it may be spoilt where the host is declared
-// disposable: its clock set, the kernel reset.
+// The evidence of whether a host has its kernel to itself. Only then may we set the clock of a
+// disposable host or reset it.
 //
-// Programs on one kernel share a boot id; we compare it with that of the control process and of the
-// run's other hosts. A container may be shown another boot id, so a host counts only when its agent
-// is in the kernel's first PID namespace and sees the files that its first process sees. Source:
-// proc(5), namespaces(7), linux/proc_ns.h; reset: sysrq(4) `b` and reboot(2), neither of which
-// writes anything to a disk first.
-// Implemented in own_kernel.cpp.
-
+// Programs on one kernel share a boot id, so we compare it with those of the control process and
+// the run's other hosts. A container may be shown a different boot id, so the agent must also be in
+// the kernel's initial PID namespace and see the same files as PID 1.
+// Source: proc(5), namespaces(7), linux/proc_ns.h.
 struct KernelFacts {
-  std::string boot;                 // its boot id; empty: unknown
-  bool is_first_namespace = false;  // and its first process has our files
-  bool is_root = false;             // of the machine, not of a user namespace
+  std::string boot;                 // the boot id; empty if unknown
+  bool is_first_namespace = false;  // we are in the initial PID namespace and see PID 1's files
+  bool is_root = false;             // we are root on the host, not just in a user namespace
 };
 KernelFacts kernel_facts();
 
-// Why the kernel is not this host's alone; empty when it is. `others` are the boot ids of the
-// control process's machine and of the other hosts.
+// Returns why the kernel may be shared with another host, or an empty string if it is not. `others`
+// are the boot ids of the control host and the run's other hosts.
 std::string shared_kernel(const KernelFacts& facts, const std::vector<std::string>& others);
 
-// Why the host is not to be reset, with what was synced below `folder` kept; empty when it may be.
+// Checks that the host may be reset, and that data synced below `folder` would survive.
 std::string reset_obstacle(const KernelFacts& facts, const std::vector<std::string>& others,
                            bool is_disposable, const std::filesystem::path& folder);
-// Does not return: the machine boots anew as after a power failure. Throws EnvironmentError. Only
-// for who has found no obstacle.
+// Reboots the host as a power failure would, with sysrq(4) `b` or reboot(2), neither of which syncs
+// the disks. Call it only if `reset_obstacle` found nothing. Throws EnvironmentError.
 [[noreturn]] void reset_kernel();
 
 }  // namespace faultrig::live

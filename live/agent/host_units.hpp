@@ -1,10 +1,11 @@
-// A node that ran before the run and goes on after it: services of the host's systemd.
+// A node that consists of systemd services, which were running before the run and keep running
+// after it.
 //
-// Faults go through systemctl and are proved by the processes of the units' control groups. A kill
-// is SIGKILL and then a stop, so that `Restart=` does not end the fault. No file of a unit is read
-// or changed. Once the units were seen running a mark in the run's folder says so, and whoever
-// undoes the run wakes and starts them (undo.hpp). Cost: a systemctl twice a second; a fault reads
-// /proc.
+// Faults are injected with systemctl and verified by looking at the processes in the units'
+// cgroups. A kill is SIGKILL followed by a stop, so that `Restart=` does not end the fault. Unit
+// files are never read or changed. A marker file in the run's folder records that the units were
+// running, so that cleanup resumes and starts them (undo.hpp).
+// Cost: two systemctl calls a second; a fault reads /proc.
 #pragma once
 
 #include <chrono>
@@ -18,17 +19,17 @@
 
 namespace faultrig::live {
 
-// All members throw EnvironmentError, with what systemctl said.
+// All members throw EnvironmentError with systemctl's output.
 class HostUnits {
  public:
-  // Throws unless all units of the place run, and no other unit would stop with them.
+  // Throws unless all of `place.units` are running and stopping them would stop no other unit.
   explicit HostUnits(AgentPlace place);
 
-  // From now on the units are healed, also when the agent and its watcher are killed: systemd runs
-  // a guard for that.
+  // Writes the marker file and has systemd run a guard process, so that the units are healed even
+  // if both the agent and its watcher are killed.
   void take_over();
 
-  // As those of Cluster.
+  // These behave like the methods of Cluster.
   void start();
   int kill();
   int pause();
@@ -40,24 +41,25 @@ class HostUnits {
   struct Unit {
     std::string name;
     std::string group = {};         // its control group, as last known
-    std::string how_it_ended = {};  // empty: it runs, or is about to
-    std::int64_t restarts = -1;     // as systemd counted last; -1: not asked yet
-    std::int64_t own_restarts = 0;  // those that no fault caused
+    std::string how_it_ended = {};  // empty if it is running or starting
+    std::int64_t restarts = -1;     // systemd's last restart count; -1 before the first query
+    std::int64_t own_restarts = 0;  // restarts that no fault caused
   };
 
-  void look();
-  // `numbers` receives those of the units' processes.
+  void look();  // refreshes `units_` from systemd
+  // Counts the units' processes, and stores their PIDs in `numbers` if it is given.
   ProcessCounts processes(std::vector<std::string>* numbers = nullptr) const;
+  // Sends SIGSTOP, or else SIGCONT. Returns the number of processes on which it took effect.
   int signal_all(bool stops);
 
   AgentPlace place_;
   std::vector<Unit> units_;
-  NodeState ordered_ = NodeState::running;
+  NodeState ordered_ = NodeState::running;  // the state that we last put the node in
   std::chrono::steady_clock::time_point next_look_;
 };
 
-// Wakes and starts the units where an agent has taken them over; does nothing the second time.
-// Never throws.
+// Resumes and starts the units if an agent has taken them over. A second call does nothing. Never
+// throws.
 void heal_units(const AgentPlace& place);
 
 }  // namespace faultrig::live

@@ -1,6 +1,5 @@
-// The links of one node, where its packets arrive and leave: what the agent of a host and the
-// helper of a container do alike. One packet_filter, and a packet_shaper where the kernel has what
-// it takes.
+// Handles the requests about one node's links, for both the agent of a host and the helper of a
+// container. It owns a PacketFilter, and a PacketShaper if the kernel supports that.
 #pragma once
 
 #include <memory>
@@ -15,12 +14,12 @@ namespace faultrig::live {
 
 class LinkHost {
  public:
-  // Makes the table. Answers why there can be no packet faults; empty when there can. Throws
-  // EnvironmentError.
+  // Creates the nftables table. Returns why packet faults are unsupported, or an empty string if
+  // they work. Throws EnvironmentError.
   std::string set_up(const FilterPlan& plan, ShaperTrial trial);
   void readdress(const FilterPlan& plan) { filter().readdress(plan); }
-  // The answer to link, shape, counters, heal or probe. `node` is who asks the peers in a probe.
-  // Throws EnvironmentError.
+  // Executes a `link`, `shape`, `counters`, `heal` or `probe` request. `node` is our node's name,
+  // which a probe uses. Throws EnvironmentError.
   AgentMessage answer(const AgentMessage& request, const std::string& node);
   // Undoes every fault.
   void undo();

@@ -1,5 +1,5 @@
-// nf_tables spoken directly over netlink, so that a host needs no `nft` program: messages are
-// gathered into a batch that the kernel takes as a whole or not at all.
+// Configures nf_tables directly over netlink, so that a host needs no `nft` program. Messages are
+// collected in a batch, which the kernel applies atomically.
 //
 // Only what packet_filter needs is here. Numbers inside attributes are big-endian, unlike those of
 // the headers. Source: linux/netfilter/nf_tables.h and nfnetlink.h; the shape of the expressions
@@ -19,27 +19,29 @@
 
 namespace faultrig::live {
 
-// One rule: what a packet must be (in this order), then what is done with it.
+// Builds one rule. Add the conditions first, in the order in which they are tested, and then the
+// actions.
 class NftRule {
  public:
   NftRule(const std::string& table, const std::string& chain);
   NftRule& protocol(std::uint8_t number);
-  // `bytes` of the IP or the transport header at `offset` are `value` (network byte order).
+  // These match if the IP or transport header has `value` at `offset`, in network byte order.
   NftRule& network_header(std::uint32_t offset, std::span<const std::byte> value);
   NftRule& transport_header(std::uint32_t offset, std::span<const std::byte> value);
-  // By chance; each packet anew.
+  // Matches each packet independently with probability `share`.
   NftRule& chance(Ratio share);
-  // What queueing disciplines go by.
+  // Sets the packet's priority, by which queueing disciplines classify it.
   NftRule& set_priority(std::uint32_t priority);
   NftRule& is_not_of_priority(std::uint32_t priority);
-  // Sends a copy as well, by the way to that address. It passes the output chains like any packet.
+  // Also sends a copy along the route to `address`. The copy passes the output chains like any
+  // packet.
   NftRule& duplicate_to(Ipv4 address);
   NftRule& count(const std::string& counter);
   NftRule& accept();
   NftRule& drop();
   NftRule& jump(const std::string& chain);
   NftRule& reset_connection();  // TCP only
-  NftRule& say_unreachable();
+  NftRule& say_unreachable();   // rejects the packet with an ICMP error
 
  private:
   friend class NftBatch;
@@ -72,15 +74,16 @@ class NftBatch {
   std::vector<NetlinkMessage> messages_;
 };
 
-// A connection to nf_tables of the calling thread's network namespace. A table that is owned goes
-// when its socket is closed, however that comes about.
+// A connection to nf_tables in the calling thread's network namespace. The kernel deletes an
+// `owned` table when this socket closes, for whatever reason.
 class NftSocket {
  public:
   // Throws EnvironmentError.
   NftSocket();
-  // 0 or the errno of the first message that was refused; then nothing was done.
+  // Applies the batch. Returns 0, or the errno of the first rejected message, in which case nothing
+  // has changed.
   int carry_out(NftBatch batch);
-  // Packets counted so far. Throws EnvironmentError when there is no such counter.
+  // Returns a counter's packet count. Throws EnvironmentError if there is no such counter.
   std::uint64_t packets(const std::string& table, const std::string& counter);
   int descriptor() const { return socket_.get(); }
 

@@ -1,13 +1,14 @@
-// The network faults of one host: packets that come from a peer, or that pass between the node and
-// a client, are dropped or rejected by an nftables table of our own, and those that go to a peer
-// sent twice or steered to where packet_shaper has them late or damaged.
+// Injects the network faults of one host with an nftables table of our own. It drops or rejects
+// packets that come from a peer or pass between the node and a client. Packets to a peer can be
+// duplicated, or steered to the queues in which packet_shaper.hpp delays or corrupts them.
 //
-// A cut of a -> b is made at b, by source address, so that one-way cuts are what they say. Every
-// peer has a chain that one rule of the base chain leads to; a fault fills that chain and healing
-// empties it, in one transaction each. Named counters outlive the rules and are the evidence. A
-// client's packets are told by address and the node's port, since the same address may also carry
-// our own connection, which is let through before anything else. Nobody else's table is read or
-// changed. Cost: a packet passes as many rules as there are peers.
+// The link a -> b is cut at b, by source address, so a one-way cut really is one-way. Each peer has
+// a chain, reached by one rule of the base chain. A fault fills that chain and healing empties it,
+// in one transaction each. Named counters outlive the rules, and prove that a fault took effect. A
+// client's packets are recognized by its address and the node's port, since the same address may
+// also carry our control connection, which is accepted before any other rule applies. Other tables
+// are never read or changed.
+// Cost: a packet passes as many rules as there are peers.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +28,7 @@ struct NamedAddress {
   Ipv4 address;
 };
 
-// A TCP connection, seen from this host.
+// The control connection to this host, which no fault may affect.
 struct KeptConnection {
   Ipv4 peer;
   std::uint16_t peer_port;
@@ -36,9 +37,9 @@ struct KeptConnection {
 
 struct FilterPlan {
   std::string table;
-  std::vector<NamedAddress> peers;    // whatever they send
-  std::vector<NamedAddress> clients;  // only from and to `port` over TCP
-  std::uint16_t port = 0;             // of the node here
+  std::vector<NamedAddress> peers;    // rules apply to all their traffic
+  std::vector<NamedAddress> clients;  // rules apply only to TCP from and to `port`
+  std::uint16_t port = 0;             // the port of this host's node
   std::optional<KeptConnection> kept;
   // If this is not empty, no new TCP connection and no UDP packet other than a DNS response is
   // accepted from any address but these, the loopback's, the peers' and the clients'.
@@ -47,11 +48,12 @@ struct FilterPlan {
   bool is_isolated = false;
 };
 
-// Which packets to a peer go where; priorities are what NftRule::set_priority takes. A packet is
-// either reordered or damaged, not both; copies and late ones may be either.
+// How to divide the packets to one peer among the shaper's queues. A packet is never both reordered
+// and corrupted; duplicates and delayed packets may be either.
 struct Steering {
-  Ratio duplicate{}, reorder{}, corrupt{};
-  bool holds = false;  // late or slow, whatever is not reordered
+  Ratio duplicate{}, reorder{}, corrupt{};  // probabilities
+  bool holds = false;  // packets that are not reordered are delayed or rate-limited
+  // Values for NftRule::set_priority: the mark of a duplicate, and the shaper's two queues.
   std::uint32_t copied = 0, plain = 0, corrupting = 0;
 };
 
@@ -59,35 +61,37 @@ enum class FilterSide { from, to };  // a cut of what goes to a peer or a client
 
 class PacketFilter {
  public:
-  // Makes the table. Throws EnvironmentError.
+  // Creates the table. Throws EnvironmentError.
   explicit PacketFilter(const FilterPlan& plan);
   ~PacketFilter();  // drops the table
   PacketFilter(const PacketFilter&) = delete;
   PacketFilter& operator=(const PacketFilter&) = delete;
 
-  // In force when it returns. Throws EnvironmentError; std::logic_error for an unknown name.
+  // Sets the cut and the packet loss for a peer or client, which are active on return. Throws
+  // EnvironmentError, or std::logic_error for an unknown name.
   void set(FilterSide side, const std::string& name, LinkRule::Block block, Ratio loss = {});
-  // The same peers and clients have other addresses now. Faults and counters carry over.
+  // Updates the addresses of the same peers and clients. Faults and counters carry over.
   void readdress(const FilterPlan& plan);
   void steer(const std::string& peer, const Steering& steering);
-  // Packets that met each fate since the table was made; peers have both sides.
+  // Returns a link's packet counts since the table was created. Peers have counters on both sides.
   LinkCounters counters(FilterSide side, const std::string& name);
   void clear();
 
-  // Drops a table. Does nothing when somebody else has dropped it already.
+  // Deletes a table, if it still exists.
   static void drop_table(const std::string& table);
-  // Why nf_tables cannot be had here; empty when it can. Makes a table of that name and drops it.
+  // Returns why nf_tables is unusable here, or an empty string if it works. It creates and deletes
+  // `table` to find out.
   static std::string obstacle(const std::string& table);
 
  private:
   void change(const std::string& chain, std::vector<NftRule> rules);
   std::string chain_of(FilterSide side, const std::string& name) const;
-  // Rules for `chain` that count under the name `link`.
+  // Returns the rules for `chain` that implement `block`, with counters named after `link`.
   std::vector<NftRule> blocking(const std::string& chain, const std::string& link,
                                 LinkRule::Block block) const;
   std::string table_;
   std::vector<std::string> chains_;
-  std::map<std::string, Ipv4> addresses_;  // of peers
+  std::map<std::string, Ipv4> addresses_;  // by peer name
   NftSocket socket_;
 };
 

@@ -20,7 +20,8 @@ namespace faultrig::live {
 void relay_packets(Port& port, AgentReader& reader, int in, int out,
                    const std::function<bool()>& goes_on);
 
-// Greets and then relays on standard input and output. `address` is that of this pod.
+// Sends the greeting, and then relays packets on standard input and output. `address` is this
+// pod's.
 void serve_as_gateway(Ipv4 address);
 
 }  // namespace faultrig::live

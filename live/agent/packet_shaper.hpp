@@ -1,12 +1,13 @@
-// What one host does to packets on their way out beyond letting them go: late, damaged, or no
-// faster than so. The kernel's netem does it; an nftables rule (see packet_filter.hpp) decides for
-// each packet and counts it, which netem does not. The rule also makes copies, as kernels since
-// 2025 refuse a netem that does so beside others.
+// Delays, corrupts and rate-limits a host's outgoing packets with the kernel's netem. An nftables
+// rule (packet_filter.hpp) selects each packet and counts it, which netem cannot do. The rule also
+// makes the duplicates, because kernels since 2025 refuse a duplicating netem beside other ones.
 //
-// A device gets the discipline prio: band 0 for all other packets, then two for each peer, one for
-// each Lane; a rule names the band by the packet's priority. Healing takes it off and the kernel's
-// default comes back; a device whose administrator chose one is refused. The handle follows from
-// the table's name, so undoing needs no memory. Source: tc-prio(8), tc-netem(8), linux/pkt_sched.h.
+// The device gets a `prio` queueing discipline. Band 0 carries unaffected packets, and each peer
+// has two more bands, one per Lane. A rule selects the band through the packet's priority. Healing
+// removes the discipline, which restores the kernel's default, so a device on which the
+// administrator has configured one is refused. The handle is derived from the table's name, so
+// cleanup needs no saved state.
+// Source: tc-prio(8), tc-netem(8), linux/pkt_sched.h.
 #pragma once
 
 #include <cstdint>
@@ -19,36 +20,36 @@
 
 namespace faultrig::live {
 
-// Where it is tried what the kernel has: in a network namespace made for that, or on the loopback
-// device of ours, which no one else uses.
+// Where to test the kernel's support for shaping: in a temporary network namespace, or on the
+// loopback device of our own namespace, if nobody else uses it.
 enum class ShaperTrial { elsewhere, here };
 
 class PacketShaper {
  public:
-  // For the device on the way to each peer, in the calling thread's network namespace. Changes
+  // Finds the device that leads to each peer in the calling thread's network namespace. Changes
   // nothing yet. Throws EnvironmentError.
   PacketShaper(std::string table, const std::vector<NamedAddress>& peers);
   ~PacketShaper() { remove(table_); }
   PacketShaper(const PacketShaper&) = delete;
   PacketShaper& operator=(const PacketShaper&) = delete;
 
-  // Makes the lanes that the rule needs and says where its packets are to go. In force once the
-  // filter steers there. Throws EnvironmentError.
+  // Creates the queues that `rule` needs. They take effect once the result is passed to
+  // PacketFilter::steer. Throws EnvironmentError.
   Steering prepare(const std::string& peer, const LinkRule& rule);
-  // Takes off everything; what is on its way is dropped.
+  // Removes all shaping. Queued packets are dropped.
   void clear() { remove(table_); }
 
   // Removes the shaping of a table whose shaper may be gone.
   static void remove(const std::string& table);
-  // Why packets to these peers cannot be had late and so on; empty when they can.
+  // Returns why traffic to these peers cannot be shaped, or an empty string if it can.
   static std::string obstacle(const std::string& table, const std::vector<NamedAddress>& peers,
                               ShaperTrial trial = ShaperTrial::elsewhere);
 
  private:
-  enum Lane { plain, corrupting, lanes };
+  enum Lane { plain, corrupting, lanes };  // a peer's queues; `lanes` is their number
   struct Way {
-    int device = 0;
-    int number = 0;  // of the peer
+    int device = 0;  // the index of the device that leads to the peer
+    int number = 0;  // the peer's index
   };
   std::uint32_t band(const Way& way, Lane lane) const;
   void make_lane(const Way& way, Lane lane, const LinkRule& rule);

@@ -38,7 +38,7 @@ class ContainerLogDecoder {
  private:
   void decode_record(std::string_view record, std::string& output);
   std::string record_;
-  std::string partial_[2];  // of standard output and standard error
+  std::string partial_[2];  // the unfinished lines of standard output and standard error
 };
 
 class PodLogs {
@@ -46,10 +46,10 @@ class PodLogs {
   explicit PodLogs(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
   bool exist() const;
-  // Reading may advance to the file of this restart. The first call for a container starts there,
-  // at the end of the file if `skips_past`.
+  // Lets `read` advance to the log file of this restart. The first call for a container starts at
+  // that file, and at its end if `skips_past` is set.
   void allow(const std::string& container, std::int64_t restart, bool skips_past);
-  // Whole lines that were written since the last call.
+  // Returns the complete lines written since the last call.
   std::string read();
 
  private:
@@ -95,7 +95,7 @@ class PodHost {
   PodHost(const PodHost&) = delete;
   PodHost& operator=(const PodHost&) = delete;
 
-  // Throws EnvironmentError.
+  // Executes a request. Throws EnvironmentError.
   AgentMessage answer(const AgentMessage& request);
 
  private:

@@ -17,13 +17,12 @@
 
 namespace faultrig::live {
 
-// Has the kernel resume a paused process when this one ends, even by SIGKILL and with no helper
+// Makes the kernel resume a paused process when this one exits, even by SIGKILL and with no helper
 // left.
 //
 // Both ends of a pipe ask for signal-driven I/O, with SIGCONT as the signal and the paused process
-// as its receiver. Whichever end is closed first makes the other one send it. Source: fcntl(2),
-// F_SETOWN and F_SETSIG. Cost: two descriptors for each process.
-
+// as its receiver. Whichever end is closed first makes the other one send it.
+// Source: fcntl(2), F_SETOWN and F_SETSIG. Cost: two descriptors for each process.
 class ResumeOnExit {
  public:
   // The destructor resumes the process too. Throws EnvironmentError.
@@ -42,10 +41,10 @@ class PodProcesses {
   // These act on all containers, and leave the pod's sandbox alone. `kill` returns the control
   // groups of each process that it ended, which contain the id of its container.
   std::vector<std::string> kill();
-  // A pause ends with this process at the latest, however it dies.
+  // A pause ends at the latest when this process exits, however it dies.
   int pause() { return signal_until_done(true); }
   int resume() { return signal_until_done(false); }
-  // The oldest process of that container; 0 if it has none.
+  // Returns the PID of the container's oldest process, or 0 if it has none.
   int first_process_of(const std::string& container_id) const;
 
  private:

@@ -1,9 +1,9 @@
-// What the control process and a host's agent say to each other over one byte stream: a greeting
-// line with the version, then records, each with its length in front (little-endian throughout).
+// The wire protocol between the control process and an agent, over one byte stream: a greeting line
+// with the version, and then length-prefixed records. All numbers are little-endian.
 //
-// A request has exactly one answer: `done` with what was asked for, or `refused`. The stream may
-// begin with whatever the remote shell's start-up files print; the greeting is looked for behind
-// it. The reader trusts nothing: a broken record is an EnvironmentError, never more.
+// Each request gets exactly one response: `done` with the result, or `refused`. Anything before the
+// greeting is skipped, since the remote shell's start-up files may print something. The reader
+// treats its input as untrusted: a malformed record causes an EnvironmentError and nothing worse.
 #pragma once
 
 #include <cstdint>
@@ -18,35 +18,36 @@
 
 namespace faultrig::live {
 
-// What one answer carries of a file; a full one means that there may be more.
+// The most bytes of one file in a response. A full chunk means that there may be more.
 inline constexpr std::size_t most_agent_news = 256u << 10;
 
-// Changes with every change of the records below.
+// Increase this whenever the records change.
 inline constexpr int agent_version = 4;
 
+// The type of a message. The first two are responses, and the others are requests.
 enum class AgentVerb : std::uint32_t {
-  done,     // answer; number and texts are what was asked for
-  refused,  // answer; texts are action, object and hint of an EnvironmentError, error its errno
-  hello,    // what the host is and can do
-  set_up,   // the links and the names of the others; answers which faults there cannot be
+  done,     // `number` and `texts` hold the result
+  refused,  // `texts` are an EnvironmentError's action, object and hint; `error` is its errno
+  hello,    // describe the host and what it supports
+  set_up,   // register the peers and clients; the response lists the unsupported faults
   start,
   kill,
   pause,
   resume,
-  news,   // how the program is, and what its log and trace have got since
-  link,   // set one: what arrives, and what goes to a client
-  shape,  // set one: what goes to a peer
+  news,   // poll the node's status and the new parts of its log and trace
+  link,   // set a cut or packet loss, on incoming packets or those to a client
+  shape,  // set the shaping of packets to a peer
   counters,
   heal,
-  probe,  // connections to the peers
+  probe,  // try to connect to the peers
   clock,
   clock_offset,
-  meet,       // helpers: a client finds its way here, and is told apart by where it comes from
-  arrivals,   // helpers: connections from there
-  remarks,    // what a reader of the run has to know
-  tell,       // start what tells the system of a node that joins or leaves it, as `start`
-  told,       // its state, and as texts how it ended and its last line
-  power_off,  // reset the host's kernel; answered only when that cannot be
+  meet,       // Docker helpers: wait for a test connection, to learn the clients' address
+  arrivals,   // Docker helpers: list the connections from that address
+  remarks,    // return notes for the run's report
+  tell,       // start the program for a membership change; fields as for `start`
+  told,       // return that program's state, and in `texts` how it ended and its last line
+  power_off,  // reset the host's kernel; there is a response only on failure
   end,        // undo everything; the last request
 };
 
@@ -59,22 +60,22 @@ struct AgentMessage {
   friend bool operator==(const AgentMessage&, const AgentMessage&) = default;
 };
 
-// The first thing an agent writes.
+// Returns the first line that an agent writes.
 std::string agent_greeting(int version = agent_version);
 
-// Throws std::logic_error for more than a record may hold (8 MiB).
+// Encodes one record. Throws std::logic_error if it would exceed 8 MiB.
 std::string to_bytes(const AgentMessage& message);
 
-// Bytes in, messages out.
+// Decodes a byte stream into messages.
 class AgentReader {
  public:
-  // `greeted`: the stream has no greeting (requests).
+  // Pass true for a stream of requests, which has no greeting.
   explicit AgentReader(bool greeted) : greeted_(greeted) {}
   void append(std::string_view bytes) { bytes_ += bytes; }
-  // The next whole message; empty when more bytes are needed. Throws EnvironmentError for a
-  // greeting of another version (EPROTONOSUPPORT) and for what no agent writes (EPROTO).
+  // Returns the next message, or nothing if more bytes are needed. Throws EnvironmentError for a
+  // greeting of another version (EPROTONOSUPPORT) and for malformed input (EPROTO).
   std::optional<AgentMessage> next();
-  // True when the greeting has come.
+  // Returns true once the greeting has arrived.
   bool read_greeting();
 
  private:
@@ -82,32 +83,30 @@ class AgentReader {
   std::string bytes_;
 };
 
+// Encodes an error as a `refused` response.
 AgentMessage refusal(const EnvironmentError& error);
-// Throws what the answer says, with `where` ("on host 10.0.0.1 (node n1)") behind the object.
+// Throws the error in a `refused` response, with `where` ("on host 10.0.0.1 (node n1)") appended to
+// its object.
 void expect_done(const AgentMessage& answer, const std::string& where);
 
-// A clock setting as texts of the protocol, and back.
-// Implemented in clock_texts.cpp.
-
+// Encodes a clock setting for AgentMessage::texts. Defined in clock_texts.cpp, as is its inverse.
 std::vector<std::string> to_texts(const ClockSetting& setting);
-// Throws EnvironmentError for what no control process sends.
+// Decodes a clock setting. Throws EnvironmentError for malformed input.
 ClockSetting clock_setting_of(const std::vector<std::string>& texts);
 
-// What the control process and an agent say to each other about one link's packets, beyond cuts:
-// the texts of AgentVerb::shape, of a share ("5/100") and of counters.
-// Implemented in link_shape.cpp.
-
+// Encodes a ratio as "5/100". This and the functions below are defined in link_shape.cpp.
 std::string to_text(Ratio share);
-// Throws EnvironmentError (EPROTO) for what no control process writes.
+// Decodes a ratio. Throws EnvironmentError (EPROTO) for malformed input.
 Ratio ratio_of(const std::string& text);
 
-// What is done where packets leave: all of a rule but blocks and loss.
+// These encode and decode the part of a rule that the sender applies (AgentVerb::shape): everything
+// except blocks and loss.
 std::vector<std::string> link_shape(const LinkRule& rule);
 LinkRule link_shape_of(const std::vector<std::string>& texts);
 
 std::vector<std::string> to_texts(const LinkCounters& counters);
 LinkCounters link_counters_of(const std::vector<std::string>& texts);
-// The counters of a link that is shaped at one end and cut at the other.
+// Adds up the counters of a link that is shaped at the sender and cut at the receiver.
 LinkCounters joined(const LinkCounters& leaving, const LinkCounters& arriving);
 
 }  // namespace faultrig::live

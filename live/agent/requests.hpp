@@ -1,10 +1,10 @@
 // The requests of protocol.hpp and their answers as structs. Each lists its fields once, and that
 // list drives both to_message and from_message, so both ends agree on what a record holds.
 //
-// from_message reads what another program wrote and trusts nothing: it throws EnvironmentError
-// (EPROTO) for a text too many, too few, or of another form. Texts named `no_...` say why something
-// cannot be done; they are empty where it can. Requests without fields (kill, pause, heal ...) need
-// no struct.
+// from_message treats its input as untrusted: it throws EnvironmentError (EPROTO) if there are too
+// many or too few texts, or a malformed one. A field named `no_...` says why a feature is
+// unsupported, and is empty if it is supported. Requests without fields (kill, pause, heal ...)
+// need no struct.
 #pragma once
 
 #include <cerrno>
@@ -27,18 +27,18 @@ class RecordCodec {
   RecordCodec() = default;  // writes
   explicit RecordCodec(AgentMessage message) : message_(std::move(message)), is_reading_(true) {}
 
-  // The field that is the message's number.
+  // Maps the field to AgentMessage::number.
   void number(std::int64_t& field);
   void number(bool& field);
   void number(std::chrono::milliseconds& field);
   void number(LinkRule::Block& field);
   void number(NodeState& field);
-  // Each of these fields is one text.
+  // Maps each field to the next entry of AgentMessage::texts.
   template <typename... Fields>
   void texts(Fields&... fields) {
     (text(fields), ...);
   }
-  // All remaining texts; each item has one for each of `members`.
+  // Maps a list to all remaining texts, with one text for each of an item's `members`.
   template <typename Item, typename... Members>
   void items(std::vector<Item>& all, Members... members) {
     for (std::size_t i = 0; is_reading_ ? !is_at_end() : i < all.size(); ++i) {
@@ -46,7 +46,7 @@ class RecordCodec {
       texts(item.*members...);
     }
   }
-  // The texts of protocol.hpp.
+  // Maps a rule to the texts of `link_shape` (protocol.hpp).
   void shape(LinkRule& rule);
 
   bool is_at_end() const { return is_reading_ && next_ == message_.texts.size(); }
@@ -75,7 +75,7 @@ class RecordCodec {
   std::size_t next_ = 0;
 };
 
-// A record without a `verb` is an answer.
+// Encodes a record. One without a `verb` becomes a `done` response.
 template <typename Record>
 AgentMessage to_message(Record record) {
   RecordCodec codec;
@@ -94,16 +94,16 @@ Record from_message(const AgentMessage& message) {
   return record;
 }
 
-// The answer to AgentVerb::hello. A helper knows only `no_filter`.
+// The response to AgentVerb::hello. A Docker helper fills in only `no_filter`.
 struct HelloAnswer {
   std::int64_t user = 0;  // user id of the agent
   std::string kernel;
-  std::string machine;      // processor: "x86_64"
-  std::string seen_client;  // our address as the host sees it
-  std::string no_filter;    // no table in nftables
-  std::string no_clock;     // no clock of the node's own
-  std::string no_boot_time;
-  std::string boot;  // boot id of the host
+  std::string machine;       // the CPU architecture: "x86_64"
+  std::string seen_client;   // our address as the host sees it
+  std::string no_filter;     // why nftables is unusable
+  std::string no_clock;      // why the node cannot have its own clock
+  std::string no_boot_time;  // why the node cannot have its own uptime
+  std::string boot;          // boot id of the host
 
   void fields(RecordCodec& codec) {
     codec.number(user);
@@ -111,7 +111,8 @@ struct HelloAnswer {
   }
 };
 
-// A helper needs no boots and has no clocks.
+// Tells an agent about its node and the rest of the cluster. A Docker helper ignores the last two
+// fields.
 struct SetUpRequest {
   bool cuts_links = false;
   std::string node;
@@ -120,7 +121,7 @@ struct SetUpRequest {
   std::vector<NamedAddress> clients;
   std::string names;                     // lines for /etc/hosts
   std::vector<std::string> other_boots;  // boot ids of the other hosts
-  bool clocks_lie = false;
+  bool clocks_lie = false;               // the plan has clock faults
 
   static constexpr AgentVerb verb = AgentVerb::set_up;
   void fields(RecordCodec& codec) {
@@ -129,6 +130,7 @@ struct SetUpRequest {
   }
 };
 
+// Why packet faults, clock faults and power failures are unsupported; empty if they are supported.
 struct SetUpAnswer {
   std::string no_packet;
   std::string no_clock;
@@ -137,12 +139,12 @@ struct SetUpAnswer {
   void fields(RecordCodec& codec) { codec.texts(no_packet, no_clock, no_power); }
 };
 
-// Also sent as AgentVerb::tell.
+// Starts the node's program. It is also sent as AgentVerb::tell.
 struct StartRequest {
   std::vector<std::string> command;
   std::vector<std::string> environment;  // "NAME=value"
-  std::string folder;                    // of the node
-  std::chrono::seconds since_boot{};     // for how long its machine has been up
+  std::string folder;                    // the node's folder
+  std::chrono::seconds since_boot{};     // the uptime that the node should see
 
   static constexpr AgentVerb verb = AgentVerb::start;
   void fields(RecordCodec& codec) {
@@ -151,10 +153,11 @@ struct StartRequest {
   }
 };
 
+// Polls the node's status and the new contents of its files.
 struct NewsRequest {
   struct File {
     std::string path;
-    std::int64_t offset = 0;  // in bytes; what comes before is known
+    std::int64_t offset = 0;  // the first byte that has not been copied yet
   };
   std::vector<File> files;
 
@@ -168,7 +171,7 @@ struct NewsAnswer {
     std::string text;
   };
   NodeStatus status;
-  std::vector<Piece> pieces;  // one a file of the request, in its order
+  std::vector<Piece> pieces;  // one for each requested file, in the same order
 
   void fields(RecordCodec& codec) {
     codec.number(status.state);
@@ -177,11 +180,11 @@ struct NewsAnswer {
   }
 };
 
-// Cuts where packets arrive, and where they leave to a client.
+// Sets a cut or packet loss, on incoming packets or on those to a client.
 struct LinkRequest {
   LinkRule::Block block = LinkRule::Block::none;
   FilterSide side = FilterSide::from;
-  std::string name;  // of the peer or client
+  std::string name;  // the peer or client
   Ratio loss{};
 
   static constexpr AgentVerb verb = AgentVerb::link;
@@ -192,7 +195,7 @@ struct LinkRequest {
   }
 };
 
-// Everything but blocks and loss, where packets leave.
+// Applies a rule, except for its block and loss, to the packets that leave for a peer.
 struct ShapeRequest {
   std::string peer;
   LinkRule rule;
@@ -204,7 +207,7 @@ struct ShapeRequest {
   }
 };
 
-// protocol.hpp has the texts of the answer.
+// Asks for a link's packet counters. `link_counters_of` (protocol.hpp) decodes the response.
 struct CountersRequest {
   FilterSide side = FilterSide::from;
   std::string name;
@@ -239,11 +242,12 @@ struct ProbeAnswer {
   void fields(RecordCodec& codec) { codec.items(broken, &Broken::name, &Broken::why); }
 };
 
-// The answer is one text, the address from which the client came.
+// Makes a Docker helper wait for a test connection (live/docker/meeting.hpp). The response has one
+// text: the connection's source address.
 struct MeetRequest {
   std::chrono::milliseconds patience{};
   std::uint16_t port = 0;
-  std::string word;  // that the client says
+  std::string word;  // the token by which the client identifies itself
 
   static constexpr AgentVerb verb = AgentVerb::meet;
   void fields(RecordCodec& codec) {
@@ -252,7 +256,8 @@ struct MeetRequest {
   }
 };
 
-// The answer's texts are the connections.
+// Asks a Docker helper for the connections to `port` from an address. The response has one text for
+// each.
 struct ArrivalsRequest {
   std::uint16_t port = 0;
   Ipv4 from_address = 0;
@@ -261,7 +266,7 @@ struct ArrivalsRequest {
   void fields(RecordCodec& codec) { codec.texts(port, from_address); }
 };
 
-// Parts of requests; all throw EnvironmentError (EPROTO) for what no control process writes.
+// These parse a field of a request, and throw EnvironmentError (EPROTO) if it is malformed.
 std::int64_t number_of(const std::string& text);
 std::uint16_t port_of(const std::string& text);
 Ipv4 ipv4_of(const std::string& text);  // "10.0.0.1"

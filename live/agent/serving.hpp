@@ -1,6 +1,6 @@
-// The loop of whoever answers protocol.hpp on a pair of descriptors: the agent of a host, the
-// helper of a container. It holds a lease: it ends when the channel closes, when nothing was asked
-// for so long, or when it is told to (the request `end`, SIGTERM).
+// The request loop of a host's agent and of a container's helper, which serves protocol.hpp on a
+// pair of descriptors. It ends when the channel closes, when no request arrives for the length of
+// the lease, on the request `end`, or on SIGTERM.
 #pragma once
 
 #include <chrono>
@@ -12,13 +12,14 @@ namespace faultrig::live {
 
 inline constexpr std::chrono::milliseconds agent_lease{5'000};
 
-// Why the control process is no longer served.
+// Why the loop ended: it was asked to, or it lost the control process.
 enum class Parting { told, gone };
 
-// What `answer` throws, for what a request says or the machine refuses, as an answer.
+// Calls `answer`, and turns an exception for an invalid request or a system error into a `refused`
+// response.
 AgentMessage answer_or_refusal(const std::function<AgentMessage()>& answer);
 
-// Blocks SIGTERM in the calling thread. `answer` must not throw.
+// Runs the loop, with SIGTERM blocked in the calling thread. `answer` must not throw.
 Parting serve_requests(const std::function<AgentMessage(const AgentMessage&)>& answer, int in,
                        int out, std::chrono::milliseconds lease = agent_lease);
 

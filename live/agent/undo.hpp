@@ -1,7 +1,8 @@
-// What an agent changes on its host beside processes, and how it is undone by whoever is left.
+// Cleans up what an agent has changed on its host, other than processes, even if the agent is
+// killed.
 //
-// Undoing needs no memory of what was done. The names of table and folder and the shared clock page
-// say all of it, and undoing twice does no harm.
+// Cleanup needs no record of the changes: the names of the table and the folder, and the shared
+// clock page, are enough. It is idempotent.
 #pragma once
 
 #include <filesystem>
@@ -12,19 +13,21 @@
 
 namespace faultrig::live {
 
-// A file in the folder: an agent has taken it over, and will remove it.
+// A file in the run's folder, which shows that an agent owns the folder and will remove it.
 inline constexpr const char* agent_mark = "agent.pid";
 
+// The resources that a run uses on one host.
 struct AgentPlace {
-  std::filesystem::path folder;  // the run's own; removed at the end
-  std::string table;             // the run's own in nftables
+  std::filesystem::path folder;  // the run's folder, which is removed at the end
+  std::string table;             // the name of the run's nftables table
   bool keep_folder = false;
-  bool disposable = false;              // the host may be spoilt: its clock may be set
-  std::vector<std::string> units = {};  // that are the node (host_units.hpp); none: we start it
+  bool disposable = false;  // faults may harm the host, as by setting its clock
+  // The systemd units that make up the node (host_units.hpp); empty if we start the node ourselves.
+  std::vector<std::string> units = {};
 };
 
-// Puts the clock right, drops the table and the queues, heals the units, removes the folder. Never
-// throws.
+// Restores the clock, deletes the table and the packet queues, heals the units and removes the
+// folder. Never throws.
 void undo_everything(const AgentPlace& place, ClockState& clock);
 
 // Runs `serve` in a child and waits for it and for everything it leaves behind; then undoes
@@ -32,8 +35,8 @@ void undo_everything(const AgentPlace& place, ClockState& clock);
 // before any thread exists.
 int run_watched(const AgentPlace& place, int (*serve)(const AgentPlace&, ClockState&));
 
-// The last line of defence, for units: they outlive an agent and a watcher that are both killed.
-// Waits until those two have ended, however, and undoes everything.
+// Waits until the agent and its watcher have both exited, and then undoes everything. This is the
+// last line of defence for systemd units, which survive when both are killed.
 void guard(const AgentPlace& place);
 
 }  // namespace faultrig::live
