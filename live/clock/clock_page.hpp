@@ -1,9 +1,13 @@
-// The page that a node's programs and the harness share: how the node's wall clock lies now.
+// The memory that the harness shares with a node's programs, above all the current setting of the
+// node's wall clock.
 //
-// Two copies of the setting and a number whose last bit says which one counts, so that a reader
-// never waits: the writer changes the copy that nobody is sent to, and a reader that was overtaken
-// looks again. Source: seqcount_latch of the Linux kernel. Compiled into the image as well, so no
-// library; the builtins keep the compiler from merging or hoisting what another process changes.
+// The page has two copies of the setting, and a sequence number whose lowest bit selects the
+// current one. So a reader never waits: the writer changes the other copy, and a reader retries if
+// the number has changed. Source: seqcount_latch in the Linux kernel.
+//
+// This file is also compiled into the clock image (our replacement for the vDSO), so it uses no
+// library. The atomic builtins keep the compiler from merging or hoisting accesses to shared
+// memory.
 #pragma once
 
 #include <cstddef>
@@ -25,9 +29,9 @@ struct StallState {
 struct ClockPage {
   static constexpr std::size_t size = 4096;
 
-  std::uint64_t turn;
+  std::uint64_t turn;  // the sequence number
   WallClock copies[2];
-  RunClock run;  // the true time, of which `copies` say how the node's wall clock differs
+  RunClock run;  // the run's true time, to which `copies` are relative
   // Added to a fast monotonic clock. The node then has no time namespace, which would do the same.
   std::int64_t since_boot;
   StallState stalls;
@@ -68,30 +72,30 @@ struct ClockPage {
   }
 };
 
-// What became of the programs that the node executed; counted by the supervisor of its execs.
+// Counts how many of the node's programs use its clock. ExecSupervisor writes it.
 struct FollowPage {
   static constexpr std::size_t size = 4096;
 
-  std::uint32_t followed;      // read their wall clock through the image
-  std::uint32_t not_followed;  // could not be made to
-  char why_not[240];           // for the last of those; ended by a NUL
+  std::uint32_t followed;      // programs that read their wall clock through the image
+  std::uint32_t not_followed;  // programs that could not be given the image
+  char why_not[240];           // the reason for the last such failure; NUL-terminated
 };
 
-// Where the real vDSO of one program has its functions; 0: it has none of that name. Written into
-// the program beside the image, since every program has its vDSO elsewhere.
+// The addresses of the functions in one program's real vDSO; 0 for a missing function. It is
+// written into each program beside the image, since the vDSO's address differs between programs.
 struct RealFunctions {
   std::uint64_t clock_gettime;
   std::uint64_t gettimeofday;
   std::uint64_t time;
   std::uint64_t clock_getres;
   std::uint64_t getcpu;
-  std::uint64_t start, end;  // of its code
+  std::uint64_t start, end;  // the address range of the vDSO's code
 };
 
-// What our filter passes with SIGSYS, as si_errno.
+// The si_errno that identifies a SIGSYS from our seccomp filter.
 inline constexpr int trap_mark = 0x7a17;
 
-// What rt_sigaction(2) takes.
+// The kernel's struct for rt_sigaction(2).
 struct KernelAction {
   std::uint64_t handler;
   std::uint64_t flags;
@@ -106,12 +110,12 @@ struct ImageLayout {
   static constexpr std::size_t action = 0x5100;     // KernelAction, where waits are trapped
   static constexpr std::size_t page = 0x6000;       // ClockPage, shared
   static constexpr std::size_t size = 0x7000;
-  // Behind it in the file, for harness and supervisor only: FollowPage.
+  // The FollowPage comes next in the file. Only the harness and the supervisor map it.
   static constexpr std::size_t follow = 0x7000;
   static constexpr std::size_t file_size = 0x8000;
-  // Where the image is in every program whose waits are trapped, since the filter lets pass what is
-  // called from there: below all that the kernel maps at the start of a program, and where the
-  // thread sanitizer allows memory.
+  // The image's address in every program whose waits are trapped. It is fixed because the filter
+  // allows the calls that come from there. It is below everything that the kernel maps when a
+  // program starts, and in a range that ThreadSanitizer permits.
   static constexpr std::uint64_t fixed_start = 0x7eff'f000'0000;
 };
 

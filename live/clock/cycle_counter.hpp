@@ -15,7 +15,8 @@ namespace faultrig::live {
 // `program` is the content of an x86-64 executable.
 bool reads_cycle_counter(std::string_view program);
 
-// The programs of the processes in /proc that do, apart from those in the folder `own_programs`.
+// Returns the executables of the processes in /proc that read the cycle counter, except those in
+// the folder `own_programs`.
 std::set<std::filesystem::path> cycle_counter_readers(const std::filesystem::path& own_programs);
 
 }  // namespace faultrig::live

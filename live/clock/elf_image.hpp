@@ -1,5 +1,5 @@
-// A shared object as it lies in memory: its functions by name. For the kernel's vDSO and for the
-// image that takes its place; both are small, and searched one by one.
+// Looks up the functions of a shared object in memory. It is meant for the kernel's vDSO and the
+// clock image that replaces it. Both are small, so the search is linear.
 //
 // Source: elf(5), vdso(7).
 #pragma once
@@ -17,32 +17,31 @@ namespace faultrig::live {
 
 struct ElfFunction {
   std::string name;
-  std::string version;       // "LINUX_2.6"; empty: none
+  std::string version;       // "LINUX_2.6"; empty if unversioned
   std::uint64_t offset = 0;  // from the start of the image
 };
 
 struct ElfImage {
   std::vector<ElfFunction> functions;
   std::string name;             // its soname
-  std::size_t relocations = 0;  // tables of them
-  std::uint64_t size = 0;       // of its first segment
-  // Where its first segment has the two bytes of a system call; empty where it has none.
+  std::size_t relocations = 0;  // the number of relocation tables
+  std::uint64_t size = 0;       // the size of its first segment
+  // The offset of a `syscall` instruction (two bytes) in its first segment, if there is one.
   std::optional<std::uint64_t> system_call;
 
-  // Offset from the start; 0: there is none.
+  // Returns the function's offset from the start of the image, or 0 if there is no such function.
   std::uint64_t find(std::string_view function) const;
 };
 
-// `start` points to a mapped ELF header of this machine's own kind. Requires a well-formed object:
-// both come from the kernel or from our own build.
+// Parses the object whose ELF header is mapped at `start`. It must be well-formed and for this
+// architecture, as objects from the kernel or our own build are.
 ElfImage read_elf_image(const void* start);
 
 // The vDSO of this process; nullptr when the kernel has given it none.
 const void* own_vdso();
 
-// The functions of a real vDSO that the image calls, by their absolute addresses.
-
-// The functions of a vDSO that equals `vdso` and lies at `base` in some process.
+// Returns the absolute addresses of the functions that the image calls, for a copy of `vdso` that
+// is mapped at `base` in some process.
 inline RealFunctions real_functions(const ElfImage& vdso, std::uint64_t base) {
   const auto address = [&](const char* name) {
     const std::uint64_t offset = vdso.find(name);

@@ -1,18 +1,19 @@
-// Gives every program that a node executes the node's clock: at the moment of its exec the clock's
-// file is mapped into it, and its auxiliary vector made to name the image there as its vDSO.
+// Gives the node's clock to every program that the node executes. During the exec, the clock's file
+// is mapped into the program, and its auxiliary vector is changed to name the image in that file as
+// the vDSO.
 //
-// The node's first process and all that come from it ask before an exec. The
-// supervisor seizes the asking thread, hands it a descriptor of the clock's file, lets the exec
-// happen, and holds the thread before the new program's first instruction. There it maps the file,
-// fills in where the program's real vDSO is, changes the vector, closes the descriptor and
-// detaches: the program is traced only during its exec, so debuggers and leak checkers work later
-// on. An exec that fails is cleaned up after. A program that another one traces runs on with the
-// true clock, and is counted on the clock's page.
+// A seccomp filter notifies the supervisor of every exec by the node's first process or its
+// descendants. The supervisor attaches to the calling thread, passes it a descriptor of the clock's
+// file, lets the exec proceed, and stops the thread before the new program's first instruction. It
+// then maps the file, records the addresses of the real vDSO, changes the vector, closes the
+// descriptor and detaches. Since the program is traced only during its exec, debuggers and leak
+// checkers still work. A failed exec is cleaned up. A program that already has a tracer runs with
+// the true clock, and is counted on the FollowPage.
 //
-// Where waits are trapped (trap_filter.hpp) the image is at one address in every program, and is
-// made its handler of SIGSYS. A program without it would be ended by the first call that is
-// trapped: so one that another traces is not executed, and its exec fails; one that turns out to
-// have no place for the image is ended so. Both are counted.
+// If waits are trapped (trap_filter.hpp), the image has the same address in every program and
+// handles SIGSYS. A program without the image would die at its first trapped call. So the exec of a
+// program that already has a tracer fails, and a program that has no room for the image does die
+// that way. Both cases are counted.
 //
 // Cost: some tenths of a millisecond an exec (bench/clock.cpp). Source: seccomp_unotify(2),
 // ptrace(2), getauxval(3), vdso(7).
@@ -34,73 +35,73 @@
 
 namespace faultrig::live {
 
-// Makes the kernel ask before every exec of this thread and of all its descendants.
+// A seccomp filter that reports every exec of a thread and its descendants to a listener.
 //
-// A seccomp filter that answers `user notification` for execve and execveat, in each of the ways in
-// which an x86-64 kernel can be called, and lets everything else pass; the kernel looks at nothing
-// but the number. An exec waits until the holder of the listener has answered; when there is no
-// holder left it fails with ENOSYS. Source: seccomp(2), seccomp_unotify(2).
-// Implemented in exec_filter.cpp.
-
+// It returns `user notification` for execve and execveat in each of the x86-64 kernel's ABIs, and
+// allows everything else. It looks only at the call's number. An exec blocks until the owner of the
+// listener responds, and fails with ENOSYS if the listener is closed.
+// Source: seccomp(2), seccomp_unotify(2).
 struct ExecFilter {
   Descriptor listener;
-  // The asking thread is interrupted by nothing but its death once its question has been received
-  // (since Linux 5.19).
+  // Whether only a fatal signal can interrupt the calling thread once its notification has been
+  // received (since Linux 5.19).
   bool waits_for_answer = false;
 };
 
-// Without a listener errno says why: EBUSY when somebody above listens already (a chain of
-// processes has one listener). Sets no_new_privs only where the kernel demands it. Makes no
-// allocation, so it may be called between fork and exec.
+// Installs the filter for the calling thread. On failure the listener is not open and errno is set:
+// EBUSY if an ancestor has installed a listener, since there can be only one. Sets no_new_privs
+// only if the kernel demands it. It does not allocate, so it is safe between fork and exec. Defined
+// in exec_filter.cpp.
 ExecFilter install_exec_filter();
 
-// A thread that we trace for the moment of its exec: made to run system calls of ours, its
-// auxiliary vector changed, let go.
+// Traces a thread during its exec, to run system calls in it and change its auxiliary vector.
 //
-// The calls run at a system call instruction of its own vDSO, with every signal blocked that can
-// be; what arrives all the same (SIGSTOP) is sent again at the end. On x86-64; elsewhere nothing is
-// ever seized. Source: ptrace(2).
-// Implemented in tracee.cpp.
+// The calls use a `syscall` instruction in the thread's own vDSO, with all signals blocked. A
+// signal that cannot be blocked (SIGSTOP) is sent again at the end. Attaching succeeds only on
+// x86-64.
+// Source: ptrace(2).
 
-// The thread is no more; it was killed, say. Nothing is left to be done for it.
+// Thrown if the traced thread has exited or been killed. No cleanup is needed.
 struct TraceeGone : std::runtime_error {
   TraceeGone() : std::runtime_error("the traced thread has ended") {}
 };
 
 class Tracee {
  public:
-  // Told of every process that ended while we waited for this one, and of this one.
+  // Called for every process that exits while we wait for the thread, including its own.
   using Ended = std::function<void(pid_t, int status)>;
 
-  // `process` is the process that `thread` belongs to. Seizes it; is_seized() says whether that
-  // was allowed, else why_not() says why.
+  // Attaches to `thread` of `process` with PTRACE_SEIZE. If that fails, is_seized() returns false
+  // and why_not() returns the reason.
   Tracee(pid_t thread, pid_t process, Ended ended);
   bool is_seized() const { return error_ == 0; }
   std::string why_not() const;
 
-  // Tells it to stop when it is about to go (back) into its program. Once, and first.
+  // Asks the thread to stop before it next enters user code. Call it once, before the functions
+  // below.
   void interrupt();
-  // Waits until it has, and holds it there. Returns whether it has executed a new program since it
-  // was seized.
+  // Waits until the thread has stopped, and leaves it stopped. Returns whether it has executed a
+  // new program since we attached. The functions below require a stopped thread.
   bool hold();
 
-  // While it is held:
-  // A system call of it; the result, negative for an error. `instruction` is the address of a
-  // system call instruction in it.
+  // Runs a system call in the thread and returns the result, which is negative on error.
+  // `instruction` is the address of a `syscall` instruction in the thread's memory.
   std::int64_t call(std::uint64_t instruction, std::int64_t number,
                     const std::vector<std::uint64_t>& arguments);
-  // False where it has no such memory.
+  // These access the thread's memory, and return false for an invalid address.
   bool read(std::uint64_t address, void* target, std::size_t size);
   bool write_word(std::uint64_t address, std::uint64_t value);
   bool is_64_bit() const;
   std::uint64_t stack() const;
-  // Where the call that it was in was made; meaningful when that has not executed a program.
+  // Returns the address of the instruction that made the interrupted system call. It is meaningless
+  // after a successful exec.
   std::uint64_t call_instruction() const;
 
-  // Its program will not have the signal blocked.
+  // Removes the signal from the mask with which the thread will resume.
   void unblock(int signal) { saved_mask_ &= ~(std::uint64_t{1} << (signal - 1)); }
 
-  // As it was when it was held, a call that was to be restarted included.
+  // Restores the state in which the thread stopped, including a pending restart of a system call,
+  // and detaches.
   void let_go();
 
  private:
@@ -114,40 +115,45 @@ class Tracee {
   int error_ = 0;
   user_regs_struct saved_{};
   std::uint64_t saved_mask_ = 0;
-  std::vector<int> held_back_;  // signals
+  std::vector<int> held_back_;  // signals to send again on detaching
 };
 
-// What a fresh program is told of its vDSO.
-struct AuxiliaryVector {
-  std::uint64_t vdso = 0;       // where the kernel has mapped it
+// The vDSO entry of a new program's auxiliary vector.
+struct AuxiliaryVector {        // the address of the kernel's vDSO
+  std::uint64_t vdso = 0;       // the stack address at which that value is stored
   std::uint64_t vdso_slot = 0;  // where on the stack it says so
 };
 
 class ExecSupervisor {
  public:
-  // `files` are those of the node's clock, borrowed until this returns; `filter` what
-  // install_exec_filter returned in the node's first process; `proc` a descriptor of a /proc in
-  // which the node's processes are seen under the numbers that they have for the caller. `ended` is
-  // told of every process that is reaped meanwhile: waiting for a traced thread means waiting for
-  // any. Throws EnvironmentError.
+  // `files` belong to the node's clock, and are borrowed for this call. `filter` is what
+  // install_exec_filter returned in the node's first process. `proc` is a descriptor of a /proc
+  // that shows the node's processes with the PIDs that the caller sees. `ended` is called for every
+  // process that gets reaped, since waiting for a traced thread means waiting for any child. Throws
+  // EnvironmentError.
   ExecSupervisor(ExecFilter filter, const ClockFiles& files, int proc, Tracee::Ended ended);
 
-  // Readable when somebody asks; hung up when nobody is left who could.
+  // Returns a descriptor that is readable when an exec is pending, and hangs up when no filtered
+  // process is left.
   int descriptor() const { return filter_.listener.get(); }
-  // Serves one who asks, if there is one; waits until the program is under way, milliseconds.
+  // Handles one pending exec, if there is one. Blocks until the program runs, which takes
+  // milliseconds.
   void serve();
 
  private:
+  // The seccomp notification of one exec.
   struct Asked {
     std::uint64_t id = 0;
     pid_t thread = 0;
   };
   bool receive(Asked& asked);
   void follow(Asked asked);
+  // Maps the clock into the new program. Returns why that failed, or an empty string.
   std::string give_clock(Tracee& tracee, std::uint64_t descriptor);
   bool fill_in(Tracee& tracee, std::uint64_t instruction, std::uint64_t start,
                std::uint64_t descriptor, const AuxiliaryVector& vector);
-  int lend_clock(const Asked& asked);
+  int lend_clock(const Asked& asked);  // passes the clock's file; returns its descriptor there
+  // lets the exec proceed, or fails it with `error`
   bool answer(const Asked& asked, int error = 0);
   pid_t process_of(pid_t thread) const;
   bool become_handler(Tracee& tracee, std::uint64_t start);
@@ -158,14 +164,14 @@ class ExecSupervisor {
   int proc_;
   Tracee::Ended ended_;
   bool traps_waits_;
-  bool counts_stalls_;  // so programs write to the clock's page
+  bool counts_stalls_;  // if set, programs need write access to the clock's page
   Mapping follow_;
   ElfImage vdso_;
-  ElfImage image_;                  // read where waits are trapped
-  std::string request_, response_;  // of the sizes that this kernel has
+  ElfImage image_;                  // parsed only if waits are trapped
+  std::string request_, response_;  // buffers of the sizes that this kernel expects
 };
 
-// Counts one that does not follow, for who could not be supervised at all.
+// Records that a program does not use the node's clock, when it could not be supervised at all.
 void count_unfollowed(const ClockFiles& files, const std::string& why_not);
 
 }  // namespace faultrig::live

@@ -1,13 +1,15 @@
-// The wall clock of one node on this machine: a file that every program of the node has mapped in
-// place of the kernel's vDSO, and that the harness writes.
+// The wall clocks of the nodes on this host. A node's clock is a file that the harness writes, and
+// that each of the node's programs maps in place of the kernel's vDSO (exec_supervisor.hpp).
 //
-// Idea: every C library, Go, Java ... finds its clock through the vDSO that the auxiliary vector
-// names. Ours asks the real one and lies as the shared page says; so a jump is seen by every
-// process of the node at its next read, without a system call, and costs a reader some ns
-// (bench/clock.cpp). Not reached: programs that make the system call by themselves or read the
-// processor's counter, file times, 32-bit programs, and waits until a time of the wall clock, which
-// the kernel ends by the true one unless they are trapped (trap_filter.hpp; of timers the setting
-// is, of io_uring nothing). How programs come to it: exec_supervisor.hpp.
+// Idea: C libraries, Go, Java and others all read the time through the vDSO that the auxiliary
+// vector names. Our replacement, the clock image, calls the real one and skews the result as the
+// shared page says. So every process of the node sees a jump at its next read, without a system
+// call and at a cost of a few nanoseconds (bench/clock.cpp).
+//
+// This does not affect programs that make the system call directly or read the CPU's cycle counter,
+// file times, or 32-bit programs. Waits for an absolute wall-clock time end by the true clock
+// unless they are trapped (trap_filter.hpp). Timers are trapped only when they are set, and
+// io_uring not at all.
 #pragma once
 
 #include <chrono>
@@ -23,13 +25,15 @@
 
 namespace faultrig::live {
 
-// The image as it was linked: a shared object. Empty on machines that it is not made for.
+// Returns the bytes of the clock image, a shared object. They are empty on unsupported
+// architectures.
 std::string_view clock_image();
 
-// Why the clocks of nodes cannot be set on this machine; empty when nothing speaks against it.
+// Returns why per-node clocks are unsupported on this host, or an empty string if no obstacle is
+// known.
 std::string clocks_cannot();
 
-// A mapping with an owner.
+// Owns a memory mapping from mmap(2).
 class Mapping {
  public:
   Mapping() = default;
@@ -46,42 +50,44 @@ class Mapping {
   std::size_t size_ = 0;
 };
 
-// How programs fared that the node executed; a snapshot.
+// A snapshot of the FollowPage: how many of the node's programs use its clock, and how many do not.
 struct FollowCounts {
   std::uint32_t followed = 0;
   std::uint32_t not_followed = 0;
   std::string why_not;
 };
 
-// Where a node's clock is, for the supervisor of its execs: borrowed descriptors. And how far the
-// node's programs are to follow it.
+// What ExecSupervisor needs of a node's clock. The descriptors are borrowed.
 struct ClockFiles {
-  int clock = -1;   // laid out by ImageLayout; may be read only
-  int follow = -1;  // holds the FollowPage; may be the same
-  bool trap_waits = false;
+  int clock = -1;           // laid out by ImageLayout; may be read-only
+  int follow = -1;          // holds the FollowPage; may be the same file
+  bool trap_waits = false;  // waits follow the node's clock too
 };
 
-// A copy of the page in a clock's file, for what is settled before the node starts.
+// Returns a copy of the page in a clock's file, for the settings that are fixed before the node
+// starts.
 ClockPage read_clock_page(int file);
 
 class NodeClock {
  public:
-  // Both show the true time, and throw EnvironmentError.
-  // In memory, for who is handed the descriptor.
+  // Creates a clock in memory, to be shared by descriptor. Both constructors start at the true
+  // time, and throw EnvironmentError.
   explicit NodeClock(const std::string& node);
-  // For a supervisor elsewhere, in files of `folder`, which must be there: the one of clock_file
-  // only we can write, so that nobody else can put code into programs; that of follow_file all can.
+  // Creates a clock as two files in the existing `folder`, for a supervisor that cannot be passed a
+  // descriptor. Only we can write `clock_file`, so that nobody else can inject code into programs.
+  // Anyone can write `follow_file`.
   NodeClock(const std::string& node, const std::filesystem::path& folder);
   static constexpr const char* clock_file = "clock";
   static constexpr const char* follow_file = "followed";
 
-  // In force for every read that begins after it has returned.
+  // Changes the clock for every read that begins after this returns.
   void set(const ClockSetting& setting);
-  // How far the wall clock is from the true time, read as the node's programs read it.
+  // Returns the wall clock's offset from the true time, read as the node's programs read it.
   std::chrono::nanoseconds offset() const;
   FollowCounts counts() const;
 
-  // These two come before the node's first start, and need its waits to be trapped.
+  // These two make the node follow a fast run clock, and allow stalls. Call them before its first
+  // start. Its waits must be trapped.
   void follow(const RunClock& run, std::chrono::nanoseconds since_boot);
   void enable_stalls() { page().stalls.is_enabled = 1; }
 
@@ -89,42 +95,40 @@ class NodeClock {
   void set_stalls(const StallRule& rule);
   std::uint64_t stall_count() const;
 
-  // What the supervisor of the node's execs is given.
+  // Returns the clock's file, for ExecSupervisor.
   int descriptor() const { return file_.get(); }
 
  private:
   NodeClock(const std::string& node, Descriptor file, Descriptor follow);
   ClockPage& page() const { return *reinterpret_cast<ClockPage*>(page_.start()); }
-  std::int64_t true_time() const;  // of the run's wall clock
+  std::int64_t true_time() const;  // on the run's wall clock
 
   Descriptor file_;
-  Descriptor follow_;  // of follow_file; closed where the clock is in memory
-  Mapping page_;       // to be written
-  Mapping image_;      // as in a program
+  Descriptor follow_;  // `follow_file`; not open if the clock is in memory
+  Mapping page_;       // writable
+  Mapping image_;      // mapped as in a node's program
   int (*read_clock_)(int, timespec*) = nullptr;
 };
 
-// The clocks of a run's nodes on this machine, for clusters whose nodes have them: set, measured as
-// their programs see them, and what is to be said of programs that do not.
-// Implemented in node_clocks.cpp.
-
-// Programs are given a clock that can lie only where it is going to.
+// Returns whether the plan may inject clock faults. Per-node clocks are set up only when needed.
 bool has_clock_faults(const RunPlan& plan);
 
+// The clocks of a run's nodes on this host, by node name. Defined in node_clocks.cpp.
 class NodeClocks {
  public:
   void add(const NodeName& node, NodeClock clock) { clocks_.emplace(node, std::move(clock)); }
   bool has(const NodeName& node) const { return clocks_.contains(node); }
-  // For the node's program; -1: it has no clock of its own.
+  // Returns the descriptor for NodeProgram::clock, or -1 if the node has no clock of its own.
   int descriptor(const NodeName& node) const;
-  // Call before each start of the node; nothing for one that has no clock.
+  // Call this before each start of the node. It does nothing if the node has no clock.
   void note_start(const NodeName& node);
 
-  // EnvironmentError for a node that has no clock.
+  // Throws EnvironmentError if the node has no clock.
   void set(const NodeName& node, const ClockSetting& setting) { of(node).set(setting); }
-  // Zero as long as no program follows that was executed since the node was last started.
+  // Returns the offset that the node's programs see: zero until a program has been given the clock
+  // since the node's last start.
   std::chrono::nanoseconds offset(const NodeName& node);
-  // A line for each node of which some program did not follow.
+  // Returns a note for each node that ran a program that did not use its clock.
   std::vector<std::string> remarks() const;
   void slow_down_at(std::int64_t host_time);
   NodeClock& of(const NodeName& node);

@@ -18,7 +18,7 @@ inline RunClock start_run_clock(int speed) {
   return {speed, host_nanoseconds(), wall.count()};
 }
 
-// Since an arbitrary moment.
+// Returns the current time on the run's clock, from an arbitrary origin.
 inline std::chrono::nanoseconds run_time(const RunClock& clock) {
   return std::chrono::nanoseconds(clock.at(host_nanoseconds()));
 }

@@ -1,4 +1,4 @@
-// A system call that was trapped, and the helpers with which the image looks at it.
+// A trapped system call, and the image's helpers for inspecting and changing it.
 #pragma once
 
 #include <linux/errno.h>
@@ -14,7 +14,7 @@ constexpr long epoll_pwait2_call = 441, futex_waitv_call = 449, futex_wait_call 
 constexpr long mask_size = sizeof(std::uint64_t);
 constexpr std::uint64_t own_signal = 1ull << 30;  // SIGSYS
 
-// What a program asked of the kernel; laid out as faultrig_go_on stores it.
+// A system call's number and arguments, in the layout in which faultrig_go_on stores them.
 struct Call {
   long number;
   long arguments[6];
@@ -24,8 +24,9 @@ struct Call {
   }
 };
 
-// Whether the kernel could read it: asked by a call that would fail at the next step anyway, as no
-// futex is at address 1. In blocks that lie in one page each.
+// Returns whether the memory is readable. Each block, which never crosses a page, is passed to the
+// kernel as the timeout of a futex call. That call has no effect, since there is no futex at
+// address 1.
 bool is_readable(long address, unsigned long size) {
   constexpr unsigned long block = sizeof(timespec);
   const auto start = static_cast<unsigned long>(address);
@@ -40,7 +41,7 @@ bool is_valid(const timespec& time) {
   return time.tv_sec >= 0 && time.tv_nsec >= 0 && time.tv_nsec < second;
 }
 
-// No later than in 2160, for arithmetic's sake.
+// Converts to nanoseconds, capped at the year 2160 so that arithmetic cannot overflow.
 std::int64_t bounded_time(const timespec& time) {
   constexpr std::int64_t latest = 6 * second;
   return time.tv_sec >= latest ? latest * second : in_nanoseconds(time);
@@ -52,7 +53,8 @@ std::int64_t true_time(long clock) {
   return in_nanoseconds(time);
 }
 
-// An argument put in the place of the program's for a while: its registers are restored from there.
+// Temporarily replaces an argument of a call. The destructor puts the original back, because the
+// program's registers are restored from the Call.
 class Argument {
  public:
   Argument(Call& call, int place) : place_(call.arguments[place]), given_(place_) {}
@@ -87,7 +89,7 @@ bool is_monotonic_clock(long clock) {
   return clock >= 0 && clock < 32 && (monotonic >> clock & 1) != 0;
 }
 
-// What the monotonic clocks of a node in a fast run show.
+// Returns what a node's monotonic clocks show at `host_time` in a fast run.
 std::int64_t monotonic_at(std::int64_t host_time) {
   return clock_page.run.at(host_time) + clock_page.since_boot;
 }

@@ -1,4 +1,5 @@
-// What the image stands on: system calls by hand, and the pages behind it. No library.
+// The basics of the clock image, which cannot use a library: raw system calls, and the data pages
+// that are mapped after it.
 #pragma once
 
 #include <linux/time.h>
@@ -6,7 +7,7 @@
 
 #include "live/clock/clock_page.hpp"
 
-// Placed by the linker script, ImageLayout away from the start.
+// The linker script places these at their offsets in ImageLayout.
 extern "C" __attribute__((visibility("hidden"))) const faultrig::live::RealFunctions real_functions;
 extern "C" __attribute__((visibility("hidden"))) faultrig::live::ClockPage clock_page;
 
@@ -39,7 +40,7 @@ long as_long(const volatile void* pointer) { return reinterpret_cast<long>(point
 
 std::int64_t in_nanoseconds(const timespec& time) { return time.tv_sec * second + time.tv_nsec; }
 
-// As the kernel has it: a rest that is not negative.
+// Converts nanoseconds to a timespec. As in the kernel, tv_nsec is never negative.
 timespec in_seconds(std::int64_t time) {
   std::int64_t seconds = time / second;
   std::int64_t rest = time % second;

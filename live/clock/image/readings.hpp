@@ -9,7 +9,7 @@
 
 namespace {
 
-// What this wall clock or monotonic clock of the node shows.
+// Returns the current time on one of the node's wall or monotonic clocks.
 std::int64_t fast_time(long clock) {
   const faultrig::WallClock setting = clock_page.read();
   const std::int64_t host = true_time(CLOCK_MONOTONIC);

@@ -1,15 +1,17 @@
-// The calls that trap_filter.hpp traps, made so that they end by the node's clock. x86-64 only.
+// Executes the calls that trap_filter.hpp traps, so that they time out by the node's clock. x86-64
+// only.
 //
-// The handler of SIGSYS makes no wait: the program goes on in a routine of ours on its own stack,
-// as if it had called that in place of the kernel, so that signals, cancellation and unwinding are
-// what they are in any function. A wait is made in slices, and the clock looked at in between; the
-// call is the kernel's each time, and so is its result. A signal in the microsecond between two
-// slices interrupts nothing. The time of a timer is converted when it is set. Masks are kept free
-// of SIGSYS, since who blocks it is ended by it. Nothing that the program names is touched before
-// the kernel has said that it may be (is_readable).
+// The SIGSYS handler never waits. Instead the program resumes in a routine of ours on its own
+// stack, as if it had called that routine instead of the kernel. So signals, cancellation and
+// unwinding work as in any function. A wait is split into slices, with a check of the clock between
+// them. Each slice is a real system call, whose result is returned. A signal in the microsecond
+// between two slices does not interrupt the wait. A timer's time is converted when it is set.
+//
+// SIGSYS is removed from all signal masks, since it kills a thread that blocks it. A pointer from
+// the program is used only after the kernel has validated it (is_readable).
 #pragma once
 
-// This order: each needs the one before.
+// The order matters: each header needs the one before.
 // clang-format off
 #include <asm/sigcontext.h>
 #include <asm/siginfo.h>
@@ -26,7 +28,8 @@ using faultrig::live::KernelAction;
 
 static_assert(own_signal == 1ull << (SIGSYS - 1));
 
-// Waits with a mask of their own: a handler that runs meanwhile may make a trapped call.
+// Makes a wait whose argument number `place` is a signal mask. SIGSYS is removed from it, since a
+// handler that runs meanwhile may make a trapped call.
 __attribute__((noinline)) long wait_with_mask(Call& call, int place) {
   Argument argument(call, place);
   std::uint64_t mask = 0;
@@ -37,7 +40,7 @@ __attribute__((noinline)) long wait_with_mask(Call& call, int place) {
   return make_with_timeout(call);
 }
 
-// The same where the argument points to a pointer to the mask, and its size.
+// Like wait_with_mask, for an argument that points to the mask's address and size.
 __attribute__((noinline)) long wait_with_mask_and_size(Call& call, int place) {
   struct MaskAndSize {
     long mask, size;
@@ -93,8 +96,8 @@ bool is_for_cancellation(int signal, const KernelAction& action) {
   return signal == 32 || (signal == 33 && action.mask == ~std::uint64_t{0});
 }
 
-// SIGSYS stays ours: who sets it is told that it was done, and who asks that it is as it was at
-// first.
+// Emulates rt_sigaction. Our SIGSYS handler stays installed: setting another one pretends to
+// succeed, and a query returns the default action.
 long change_action(const Call& call) {
   const long signal = call.arguments[0], given = call.arguments[1], old = call.arguments[2];
   if (call.arguments[3] != mask_size) return -EINVAL;
@@ -115,7 +118,7 @@ long change_action(const Call& call) {
   return system_call(SYS_rt_sigaction, signal, as_long(&action), old, mask_size);
 }
 
-// What SIGSYS does to who has no handler: it comes again when this one returns.
+// Kills the process with SIGSYS's default action. The signal is delivered when the handler returns.
 void end_by_signal() {
   const KernelAction standard{0, SA_RESTORER, 0, 0};
   system_call(SYS_rt_sigaction, SIGSYS, as_long(&standard), 0, mask_size);
@@ -127,17 +130,17 @@ void end_by_signal() {
 
 extern "C" {
 
-// The waits, called by faultrig_go_on. On a small part of a stack: that of one of Go's routines has
-// some hundred bytes left there.
+// Makes a trapped wait, for faultrig_go_on. It must use little stack, since a goroutine may have
+// only a few hundred bytes left.
 __attribute__((visibility("hidden"), used)) long faultrig_wait(Call* call) {
   const long result = make_without_own_signal(*call);
   maybe_stall();
   return result;
 }
 
-// The program goes on here in place of its call, with all registers as they were, and in rcx where
-// it is to go on afterwards. That is stored below the red zone. Like a system call it changes rax,
-// rcx and r11 and nothing else. The unwinder is told of each step.
+// The trampoline in which the program resumes instead of making its call. All registers are
+// unchanged, except that rcx holds the return address, which it saves below the red zone. Like a
+// system call, it changes only rax, rcx and r11. Every instruction has unwind information.
 __attribute__((visibility("hidden"))) void faultrig_go_on();
 __asm__(R"(
   .pushsection .text
@@ -194,9 +197,9 @@ faultrig_return:
   .popsection
 )");
 
-// The handler of SIGSYS. It runs with all signals blocked, on the signal stack where there is one:
-// the stacks of Go's routines have no room for a signal. `cold` optimizes it for size, since the
-// image has to end before ImageLayout::functions.
+// The SIGSYS handler. It runs with all signals blocked, and on the signal stack if there is one,
+// since a goroutine's stack has no room for a signal. `cold` optimizes it for size, since the image
+// has to end before ImageLayout::functions.
 FAULTRIG_EXPORT __attribute__((cold)) void faultrig_on_trap(int, const siginfo_t* why,
                                                             ucontext* context) {
   constexpr int by_filter = 1;  // SYS_SECCOMP

@@ -1,16 +1,16 @@
-// The trapped calls that depend on time: waits, timers and stalls.
+// The trapped calls that wait with a timeout, executed so that the timeout passes by the node's
+// clock. The kernel still makes each call and decides its result; only the time that it is given
+// differs.
 #pragma once
 
 #include "live/clock/image/call.hpp"
-
-// Calls that wait with a timeout, made so that the timeout passes by the node's clock. The call is
-// the kernel's each time, and so is its result; only the time that the kernel is given differs.
 
 namespace {
 
 constexpr std::int64_t longest_slice = second / 10;
 
-// For a deadline on `clock`. A wall clock may jump meanwhile, so that wait is made in slices.
+// Makes a call whose argument number `place` is an absolute deadline on `clock`. A wall clock may
+// jump meanwhile, so such a wait is split into slices.
 __attribute__((noinline)) long wait_until(Call& call, int place, long clock) {
   Argument argument(call, place);
   if (argument.given() == 0 || !is_readable(argument.given(), sizeof(timespec))) return call.make();
@@ -23,7 +23,7 @@ __attribute__((noinline)) long wait_until(Call& call, int place, long clock) {
   const std::int64_t deadline = bounded_time(end);
   argument.replace(&end);
   while (true) {
-    // The setting is read first: a time from before it was made would be pushed by it too.
+    // Read the setting first, so that it is never applied to a time from before it was made.
     const faultrig::WallClock lie = clock_page.read();
     const std::int64_t kernel_now = true_time(clock);
     const std::int64_t host =
@@ -32,7 +32,7 @@ __attribute__((noinline)) long wait_until(Call& call, int place, long clock) {
                              : is_wall      ? run.wall_at(host)
                                             : monotonic_at(host);
     const bool is_due = (is_wall ? lie.at(now) : now) >= deadline;
-    // Also when it is due it is the kernel that says so: there may be something to be had at once.
+    // Make the call even if the deadline has passed, since it may succeed without waiting.
     end = {0, 1};
     if (!is_due) {
       const std::int64_t next =
@@ -104,7 +104,7 @@ class SavedSets {
   }
 
   const Call& call_;
-  long words_ = 0;  // of each set
+  long words_ = 0;  // the length of each set
   long copy_ = 0;
   bool is_saved_ = false;
 };
@@ -135,7 +135,7 @@ __attribute__((noinline)) long select_until_due(Call& call, int place, std::int6
   }
 }
 
-// The same for any call.
+// Like repeat_until_due, but it also repeats pselect6.
 long wait_for(Call& call, int place, long timed_out, std::int64_t& length) {
   // A slowdown is announced 100 ms ahead (slow_down_notice), so it cannot surprise a short wait.
   const faultrig::live::RunClock& run = clock_page.run;
@@ -145,13 +145,13 @@ long wait_for(Call& call, int place, long timed_out, std::int64_t& length) {
              : repeat_until_due(call, place, timed_out, length);
 }
 
-// Whether the kernel could write 16 bytes there, which it then has.
+// Returns whether the 16 bytes at `address` are writable. The test overwrites them.
 bool is_writable(long address) {
   return address != 0 && system_call(SYS_clock_getres, CLOCK_MONOTONIC, address, 0) == 0;
 }
 
-// For a timeout that is a relative timespec. The rest goes to `rest` after an interruption; if that
-// is the timeout itself, it always does.
+// Makes a call whose timeout is a relative timespec. The remaining time is stored at `rest`: after
+// an interruption for a sleep, and always for other calls.
 __attribute__((noinline)) long wait_relative(Call& call, int place, long timed_out, long rest = 0) {
   const long given = call.arguments[place];
   if (!clock_page.run.is_fast() || given == 0 || !is_readable(given, sizeof(timespec)) ||
@@ -270,8 +270,8 @@ struct TimerSetting {
   timespec interval, value;
 };
 
-// timer_settime and timerfd_settime. Which clock a timer is on is not ours to know: it is set far
-// ahead first, and what is left then tells what its clock reads.
+// Emulates timer_settime and timerfd_settime. We do not know the timer's clock, so we first set it
+// far ahead, and the remaining time then reveals what that clock reads.
 long set_wall_timer(const Call& call) {
   const long given = call.arguments[2];
   if (!is_readable(given, sizeof(TimerSetting))) return call.make();
@@ -292,13 +292,14 @@ long set_wall_timer(const Call& call) {
   const std::int64_t shows = now + ten_years - in_nanoseconds(left.value);
   if (shows > now - minute && shows < now + minute) {
     const std::int64_t due = lie.when(bounded_time(setting.value), shows);
-    setting.value = in_seconds(due > 1 ? due : 1);  // nothing would disarm it
+    setting.value = in_seconds(due > 1 ? due : 1);  // zero would disarm it
   }
   return system_call(call.number, call.arguments[0], call.arguments[1], as_long(&setting), 0);
 }
 
-// `fraction` is the unit of the second field in nanoseconds: 1 for a timespec, 1,000 for a timeval.
-// A time that is not zero stays so, since zero means never.
+// Converts a duration on the run's clock to real time. `fraction` is the unit of the second field
+// in nanoseconds: 1 for a timespec, 1,000 for a timeval. A nonzero time stays nonzero, since zero
+// means never.
 void to_real_time(timespec& time, std::int64_t fraction) {
   if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec >= second / fraction) return;
   const std::int64_t length = bounded_time({time.tv_sec, time.tv_nsec * fraction});
