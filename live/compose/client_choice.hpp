@@ -20,6 +20,7 @@
 
 namespace faultrig::live {
 
+// What has been observed of one container while the services start.
 struct NodeFindings {
   NodeName name;
   const ServicePlan* service = nullptr;
@@ -28,14 +29,14 @@ struct NodeFindings {
   std::vector<Endpoint> endpoints = {};      // the preferred one first
 };
 
-// What the user has settled.
+// The user's own settings for the clients.
 struct ClientPreference {
   std::string file;
-  std::vector<std::string> ask;     // services; empty if open
+  std::vector<std::string> ask;     // the services that clients use; empty if unspecified
   std::set<std::string> protocols;  // the known ones that fit the options and the workload
-  Options options;                  // x-faultrig, and over it the plan's [client]
+  Options options;                  // x-faultrig, overridden by the plan's [client]
 
-  // Zero if it is open.
+  // Returns the port that the user has set for the node, or 0 if there is none.
   std::uint16_t port_of(const NodeName& node) const;
 };
 
@@ -48,7 +49,7 @@ enum class LeaderEvidence {
 
 struct ClientChoice {
   std::string protocol;
-  std::map<NodeName, std::uint16_t> ports;  // of the nodes that clients use
+  std::map<NodeName, std::uint16_t> ports;  // the nodes that clients use, with their ports
   Value::Map options;                       // for [client]; they may hold passwords
   LeaderEvidence leader = LeaderEvidence::acknowledgments;
   std::string description;  // for the user, without passwords
@@ -72,7 +73,7 @@ std::variant<ClientChoice, AwaitedService> choose_clients(const std::vector<Node
 // A service that has shown nothing new for this long is not expected to.
 inline constexpr std::chrono::seconds quiet_period{5};
 
-// The hint of a UsageError: these lines, under `x-faultrig:`.
+// Formats the hint of a UsageError that tells the user to add these lines under `x-faultrig:`.
 std::string lines_to_add(const std::vector<std::string>& lines);
 
 }  // namespace faultrig::live

@@ -23,18 +23,17 @@
 
 namespace faultrig::live {
 
-// Docker Compose as the reader of compose files: `docker compose config` prints a file with its
-// overrides, `extends`, `include` and variables resolved. It needs no engine.
-//
+// An installed Docker Compose, used to read compose files: `docker compose config` prints a file
+// with its overrides, `extends`, `include` and variables resolved. It needs no engine.
 // Cost: two or three short child processes.
-
 struct ComposeProgram {
   std::vector<std::string> command;  // {"docker", "compose"}
   std::string version;               // "5.5.1", or "dev" in some builds
 };
 
-// Compose 2 or newer, as a plugin of `docker` or as `docker-compose`. FAULTRIG_COMPOSE may name the
-// program, or be "builtin" to use none. Throws UsageError if the program it names does not work.
+// Finds Compose 2 or newer, as a plugin of `docker` or as `docker-compose`. FAULTRIG_COMPOSE may
+// name the program, or be "builtin" to use none. Throws UsageError if the program it names does not
+// work.
 std::optional<ComposeProgram> find_compose();
 
 // The command with a `--file` option for each file.
@@ -48,15 +47,17 @@ struct ComposeConfig {
 };
 ComposeConfig compose_config(const ComposeProgram& program, const std::vector<std::string>& files);
 
-// The built-in reader. `file` is the absolute path of the text; variables are looked up by
-// `value_of` and then in .env beside it. Throws UsageError with its place.
+// Parses a compose file with the built-in reader. `file` is its absolute path. Variables are looked
+// up with `value_of`, and then in the .env beside the file. Throws UsageError with a source
+// location.
 Services read_compose(std::string_view text, const std::string& file,
                       const VariableLookup& value_of);
-// The same through `program`, in whose environment `value_of` must look. If Compose rejects a file
-// that the built-in reader accepts, that reading is returned with a note.
+// Parses a compose file with Docker Compose. `value_of` must see the same environment as `program`.
+// If Compose rejects a file that the built-in reader accepts, returns the latter's result with a
+// note.
 Services read_with_compose(const ComposeProgram& program, std::string_view text,
                            const std::string& file, const VariableLookup& value_of);
-// With the variables of this process, and through Compose if it is installed.
+// Reads a compose file with this process's environment, through Compose if it is installed.
 Services read_compose_file(const std::string& path);
 
 }  // namespace faultrig::live

@@ -1,4 +1,4 @@
-// By what compose files are known among targets.
+// Tells compose files from other targets by their file names.
 #pragma once
 
 #include <string_view>

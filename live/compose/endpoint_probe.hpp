@@ -1,4 +1,9 @@
-// Finds out which protocol a port speaks, and which logins the compose file gives it.
+// Finds out which protocol a port speaks, by sending the first request of each protocol that we
+// know. None of these requests changes any data.
+//
+// Sources: the protocol references of Redis (RESP), PostgreSQL (start-up), MySQL (handshake), NATS
+// (INFO) and etcd's gRPC gateway. Cost: at most three connections for a port, and for Redis one
+// more for each login that is tried.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +24,7 @@ namespace faultrig::live {
 // Empty fields are left to the client's defaults.
 struct ServiceLogin {
   std::string user, password, database;
-  std::string source;  // of the password: "POSTGRES_PASSWORD of db"
+  std::string source;  // where the password came from: "POSTGRES_PASSWORD of db"
 };
 
 // `protocol` is "postgres" or "mysql".
@@ -29,24 +34,18 @@ ServiceLogin sql_login(const ServicePlan& service, const std::string& protocol);
 // often has a password that only another service spells out.
 std::vector<ServiceLogin> redis_logins(const Services& services, const ServicePlan& service);
 
-// Finds out which protocol a port speaks, by sending the first request of each protocol that we
-// know. None of these requests changes any data.
-//
-// Sources: the protocol references of Redis (RESP), PostgreSQL (start-up), MySQL (handshake), NATS
-// (INFO) and etcd's gRPC gateway. Cost: at most three connections for a port, and for Redis one
-// more for each login that is tried.
-
+// What a probe has learned about one port.
 struct Endpoint {
   std::uint16_t port = 0;
   std::string protocol;         // "http" for any web server other than etcd
   std::string unready;          // why it cannot serve yet: "is still starting"; may be empty
   std::string obstacle;         // why it will never serve our clients; may be empty
-  bool needs_password = false;  // and for Redis, no login was accepted
-  // The rest is known only of Redis.
-  ServiceLogin login = {};  // that it accepted
+  bool needs_password = false;  // for Redis, only if no login was accepted
+  // The remaining fields are set only for Redis.
+  ServiceLogin login = {};  // the login that it accepted
   bool is_cluster = false, is_sentinel = false, is_primary = false, is_replica = false;
   std::vector<std::string> monitored = {};  // the names of a Sentinel's primaries
-  bool knows_replicas = false;              // of a Sentinel
+  bool knows_replicas = false;              // it is a Sentinel that has discovered replicas
 };
 
 // Sends a request on a new connection. Returns what came back until `is_whole` held, the connection
@@ -63,7 +62,8 @@ struct ProbeHints {
   std::vector<ServiceLogin> redis;  // tried in order, if the server asks for a login
 };
 
-// Nothing if the port did not respond in a known way. It may do so later.
+// Identifies the server behind `exchange`. Returns nothing if it did not respond in a known way,
+// though it may do so later.
 std::optional<Endpoint> probe_endpoint(const Exchange& exchange, const ProbeHints& hints);
 
 }  // namespace faultrig::live

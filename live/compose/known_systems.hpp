@@ -11,16 +11,15 @@
 
 namespace faultrig::live {
 
-// The databases whose protocols faultrig recognizes among the services of a compose file.
+// A database whose protocol faultrig recognizes.
 //
 // A probe decides what a service speaks. The names of images and programs only say which services
 // are worth waiting for, and which of them merely forward connections.
-
 struct KnownSystem {
   std::string protocol;
   std::uint16_t port;
-  std::vector<std::string_view> images;    // words in their names
-  std::vector<std::string_view> programs;  // that serve the protocol, or prepare to
+  std::vector<std::string_view> images;    // words that occur in its images' names
+  std::vector<std::string_view> programs;  // programs that serve the protocol, or prepare to
   const char* workload;                    // the default
   const char* leader_log;  // for when the acknowledged writes do not show the leader
 };
@@ -32,17 +31,16 @@ const KnownSystem* system_of_image(const std::string& image);
 
 // `processes` are command lines.
 bool runs_program(const std::vector<std::string>& processes, std::string_view program);
-// The protocols of the database servers among them.
+// Returns the protocols of the database servers among these command lines.
 std::set<std::string> server_protocols(const std::vector<std::string>& processes);
-// A load balancer or a connection pool, without a database server beside it.
+// Returns whether they include a load balancer or a connection pool, but no database server.
 bool is_proxy(const std::vector<std::string>& processes);
-// A command such as `sleep infinity`, which only keeps the container alive.
+// Returns whether the container runs only a command such as `sleep infinity`, which keeps it alive.
 bool is_idle(const std::vector<std::string>& processes);
 
-// Finds the application in a compose file: a service that listens, is no database itself, and
-// depends on one. Its author most likely wants that service tested, and not the database alone.
-
-// The lines of x-faultrig that would send the clients to it; empty if there is none.
+// Finds the application in a compose file: a service that listens, is not a database, and depends
+// on one. Its author most likely wants that service tested, and not the database alone. Returns the
+// lines of x-faultrig that would send the clients to it, or none if there is no such service.
 std::vector<std::string> lines_for_application(const std::vector<const ServicePlan*>& services);
 std::vector<std::string> lines_for_application(const Services& services);
 
@@ -54,7 +52,8 @@ struct ServiceText {
   std::string text;
 };
 
-// Files of more than 256 KiB are left out, and so is all but the first 200 entries of a folder.
+// Returns the service's configuration texts. Skips files of more than 256 KiB, and all but the
+// first 200 entries of a folder.
 std::vector<ServiceText> texts_of(const ServicePlan& service);
 
 }  // namespace faultrig::live

@@ -1,7 +1,7 @@
-// One service of a compose file: what its keys mean for a container on our switch.
+// Translates one service of a compose file into the plan of a container on our switch.
 //
-// Every key is taken, known to make no difference here, or named in a note; what would make the run
-// show nothing, or touch more than the run, is refused.
+// Every key is either applied, known to be irrelevant here, or reported in a note. A setting that
+// would make the run meaningless, or affect anything outside it, is rejected.
 // Source: docs.docker.com/reference/compose-file/services.
 #pragma once
 
@@ -12,7 +12,7 @@
 
 namespace faultrig::live {
 
-// `root` is the whole file, for what is declared there. Throws UsageError.
+// Parses one service. `root` is the whole file, for its top-level declarations. Throws UsageError.
 ServicePlan read_service(const std::string& name, const YamlTree& service, const YamlTree& root,
                          ComposeReading& reading);
 

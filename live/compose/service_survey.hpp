@@ -23,11 +23,12 @@ struct SurveyParts {
   std::function<bool()> is_cancelled;
 };
 
-// Both throw EnvironmentError if the services are not ready within the timeout.
-//
-// Returns nothing if it was cancelled. Also throws what choose_clients does.
+// Starts and probes the services, and returns the clients chosen for them, or nothing if it was
+// cancelled. Throws EnvironmentError if they are not ready within the timeout, and whatever
+// choose_clients throws.
 std::optional<ClientChoice> survey_services(const SurveyParts& parts, const ClientPreference& wish);
-// For clients that need no probe, whose ports are set already. Returns false if it was cancelled.
+// Like survey_services, for clients that need no probe because their ports are set already. Returns
+// false if it was cancelled.
 bool await_services(const SurveyParts& parts);
 
 }  // namespace faultrig::live

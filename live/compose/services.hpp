@@ -1,8 +1,8 @@
-// What a compose file asks for, understood: its services, who depends on whom, and what clients are
-// to do. Plain values; whoever makes containers of them is live/docker/service_containers.hpp.
+// A parsed compose file as plain values: its services, their dependencies, and the clients'
+// settings. live/docker/service_containers.hpp turns them into containers.
 //
-// A service is one container, or several (`deploy.replicas`). Each container is a node of its own,
-// but for jobs: services that do their work and end.
+// A service has one container, or several with `deploy.replicas`. Each container is a node, unless
+// the service is a job: one that does its work and exits.
 #pragma once
 
 #include <cctype>
@@ -25,37 +25,37 @@ namespace faultrig::live {
 struct ServiceBuild {
   std::string context;     // a folder, absolute
   std::string dockerfile;  // relative to it
-  std::string stage;       // `target`; empty: the last
+  std::string stage;       // the key `target`; empty for the last stage
   std::map<std::string, std::string> arguments;
   std::string needs_compose;  // a key of `build` that only Docker Compose supports; may be empty
 };
 
-// What stands at a path inside.
+// Something that is mounted into a container.
 struct ServiceMount {
   enum class Kind {
-    volume,  // empty in every run, with what the image has there
-    folder,  // a file or folder of this machine; what may be written is a copy of the run's own
-    text     // a file with that text
+    volume,  // new in every run, with what the image has at that path
+    folder,  // a file or folder of this host; if it is writable, the run gets a copy
+    text     // a file whose content is `from`
   };
   Kind kind = Kind::volume;
-  std::string from;  // name of a volume (empty: has none), an absolute path, or a text
-  std::string to;
+  std::string from;  // a volume's name (empty if anonymous), an absolute path, or the content
+  std::string to;    // the path in the container
   bool is_read_only = false;
 };
 
-// Slow machines are no reason to give up.
+// The lower bound of HealthCheck::healthy_within, which allows for slow hosts.
 inline constexpr std::chrono::milliseconds min_timeout{10'000};
 
 // A command in the container that succeeds once the service serves.
 struct HealthCheck {
-  std::vector<std::string> command;  // empty: that of the image, if it has one
+  std::vector<std::string> command;  // if empty, the image's check is used, if any
   bool is_off = false;
-  std::chrono::milliseconds timeout{30'000};         // of one look
-  std::chrono::milliseconds healthy_within{90'000};  // until it must have succeeded
+  std::chrono::milliseconds timeout{30'000};         // for one execution of the command
+  std::chrono::milliseconds healthy_within{90'000};  // the time by which it must have succeeded
 };
 
-// The words of a test as Docker has it: {"CMD", word ...}, {"CMD-SHELL", line} or {"NONE"}, which
-// is no command. Nothing when it is none of these.
+// Converts Docker's health check `test` to a command. Accepts {"CMD", argument ...}, {"CMD-SHELL",
+// line}, and {"NONE"}, which gives an empty command. Returns nothing for any other form.
 inline std::optional<std::vector<std::string>> health_command(
     const std::vector<std::string>& test) {
   if (test.empty()) return std::nullopt;
@@ -68,10 +68,11 @@ inline std::optional<std::vector<std::string>> health_command(
 }
 
 enum class ServiceState { started, healthy, completed };
+// An entry of `depends_on`.
 struct ServiceNeed {
   std::string service;
   ServiceState state = ServiceState::started;
-  bool is_required = true;  // else it is waited for only where it runs
+  bool is_required = true;  // if false, the dependency is ignored when that service does not run
 };
 
 struct FixedAddress {
@@ -82,37 +83,38 @@ struct FixedAddress {
 struct ServicePlan {
   std::string name;
   SourcePlace place;
-  std::string image;  // empty: built
+  std::string image;  // empty if the image is built
   std::optional<ServiceBuild> build;
-  std::optional<std::vector<std::string>> entrypoint, command;  // absent: those of the image
+  std::optional<std::vector<std::string>> entrypoint, command;  // if absent, the image's
   std::vector<std::pair<std::string, std::string>> environment;
   std::vector<ServiceMount> mounts;
-  std::optional<HealthCheck> health;  // absent: that of the image
+  std::optional<HealthCheck> health;  // if absent, the image's
   std::vector<ServiceNeed> needs;
-  std::string user, folder, host_name;  // empty: as the image says, and the node's name
-  std::vector<std::string> aliases;     // more names by which others find it
-  std::vector<std::pair<std::string, std::string>> hosts;  // NAME, ADDRESS of its own
+  std::string user, folder, host_name;  // if empty: the image's user and folder, the node's name
+  std::vector<std::string> aliases;     // additional DNS names
+  // extra /etc/hosts entries: name, address
+  std::vector<std::pair<std::string, std::string>> hosts;
   std::vector<std::string> networks = {"default"};
   std::vector<FixedAddress> addresses;
   std::vector<std::string> capabilities;
-  Value::Map host_settings;  // more of the engine's HostConfig
-  std::vector<int> ports;    // inside, as far as it says
+  Value::Map host_settings;  // additional fields for Docker's HostConfig
+  std::vector<int> ports;    // the container ports that the file declares
   int replicas = 1;
-  bool restarts = false;  // when it ends by itself, until the cluster is ready
+  bool restarts = false;  // it is restarted if it exits before the cluster is ready
   bool is_job = false;
-  bool is_database = false;  // by the name of its image
+  bool is_database = false;  // guessed from the name of its image
 };
 
 // One container that is a node.
 struct ServiceNode {
-  NodeName name;        // "db", or "db-1" of several
-  std::size_t service;  // its place in Services::plans
+  NodeName name;        // "db", or "db-1" if there are several replicas
+  std::size_t service;  // an index into Services::plans
 };
 
 // The block x-faultrig.
 struct ComposeOptions {
-  std::vector<std::string> ask;  // services; empty: chosen once they listen
-  std::vector<std::string> workloads, promises;
+  std::vector<std::string> ask;  // the services that clients use; if empty, chosen by probing
+  std::vector<std::string> workloads, promises;  // `promises` are consistency models
   std::string leader_log;
   FailurePolicy failures;
   Options client;  // as [client] of a manifest: protocol, port, isolation ...
@@ -141,8 +143,8 @@ struct Services {
   // The addresses of all nodes and client hosts, if the file fixes any. Otherwise empty.
   std::map<std::string, std::uint32_t> addresses;
   ComposeOptions wish;
-  std::vector<std::string> notes;                  // what does not hold here, with its place
-  std::chrono::milliseconds ready_within{60'000};  // for all to get ready, by their health checks
+  std::vector<std::string> notes;                  // settings that are not honored, with locations
+  std::chrono::milliseconds ready_within{60'000};  // the start-up timeout, from the health checks
 
   const ServicePlan* find(const std::string& name) const {
     for (const ServicePlan& plan : plans) {

@@ -1,8 +1,8 @@
-// A YAML document as plain values that remember their places: aliases are followed, and merge keys
-// (`<<`) are merged, as Docker Compose does it.
+// A YAML document as plain values with source locations. Aliases are expanded and merge keys (`<<`)
+// are applied, as in Docker Compose.
 //
-// Source: yaml.org/spec/1.2.2, yaml.org/type/merge.html. Cost: linear in what the document means;
-// one that would grow beyond max_yaml_nodes by its aliases is refused.
+// Source: yaml.org/spec/1.2.2, yaml.org/type/merge.html. Cost: linear in the expanded document,
+// which is rejected if it would exceed max_yaml_nodes.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +27,7 @@ struct YamlTree {
   std::vector<YamlTree> items;    // of a list
   std::vector<YamlField> fields;  // of a map, in the order of the file; names are unique
   int line = 0, column = 0;       // from 1
-  bool is_from_override = false;  // the place is in the override file
+  bool is_from_override = false;  // the location is in the override file
 
   bool is_nothing() const { return kind == Kind::nothing; }
   bool is_scalar() const { return kind == Kind::scalar; }
@@ -46,7 +46,7 @@ struct YamlField {
 using FieldIndex = std::map<std::string, std::size_t>;
 FieldIndex index_of_fields(const YamlTree& map);
 
-// Something that only Docker Compose can read.
+// Thrown for a feature that only Docker Compose can read.
 struct NeedsCompose : UsageError {
   NeedsCompose(const std::string& feature, const std::string& file_name, const YamlTree& place)
       : UsageError("faultrig's built-in reader does not support " + feature,
@@ -54,7 +54,7 @@ struct NeedsCompose : UsageError {
                    file_name, place.line, place.column) {}
 };
 
-// The documents of the text. Throws UsageError with its place in `file`.
+// Parses all documents in the text. Throws UsageError with a location in `file`.
 std::vector<YamlTree> read_yaml(std::string_view text, const std::string& file);
 
 }  // namespace faultrig::live
