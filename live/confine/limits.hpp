@@ -1,5 +1,4 @@
-// What a confined program is told to make do with (harness/plan/wrapped_commands.hpp), and how it
-// is held to it.
+// The limits of a confined program (harness/plan/wrapped_commands.hpp), and their enforcement.
 #pragma once
 
 #include <string>
@@ -8,33 +7,34 @@
 namespace faultrig::live {
 
 struct ConfineOptions {
-  std::string folder;
+  std::string folder;  // the program's own folder
   bool may_write = false;
-  std::vector<std::string> hidden;
-  std::string shown;  // one more folder that it may read, such as a compiler's
-  std::string group;
+  std::vector<std::string> hidden;  // paths that it must not see
+  std::string shown;                // one more folder that it may read, such as a compiler's
+  std::string group;                // the folder of a cgroup to join; empty for none
   unsigned long processes = 512;
   unsigned long memory_mb = 512;
   unsigned long cpu_s = 900;
   unsigned long disk_mb = 64;
-  unsigned user = 65534;  // as whom it runs where we are root
-  bool tells = false;     // prints how it would confine, and runs nothing
+  unsigned user = 65534;  // the user id to run as, if we are root
+  bool tells = false;     // only print how the program would be confined
   std::vector<std::string> command;
 };
 
-// Keeps the mark of confinement_refused() for this process alone. To be called before any other
-// process comes of it.
+// Saves the secret token of confinement_refused() and erases it from the environment, so that the
+// confined program cannot forge that message. Call it before the first fork.
 void take_mark();
-// Prints confinement_refused(), ACTION and the reason, and ends with 125.
+// Prints confinement_refused(), `action` and the reason, and exits with status 125.
 [[noreturn]] void refuse_to_confine(const std::string& action);
 
-// For the calling process and all that come of it. Each refuses where the kernel does.
+// The functions below apply to the calling process and its descendants. They call
+// `refuse_to_confine` if the kernel refuses.
 //
-// A control group, in which they have some memory together.
+// Joins the cgroup in `folder`, which limits their total memory.
 void join_group(const std::string& folder);
 void set_resource_limits(const ConfineOptions& options);
-// No sockets but those between processes, nothing that looks into other processes or changes the
-// kernel, and no way to privileges. Refuses where the kernel does.
+// Forbids sockets other than local ones between processes, inspecting other processes, changing the
+// kernel, and gaining privileges.
 void filter_system_calls();
 
 }  // namespace faultrig::live

@@ -1,5 +1,5 @@
-// What a confined program sees of the machine: programs and libraries, read only; its folder; a
-// /tmp of its own; no network, no process but its own.
+// Restricts what a confined program sees of the host: programs and libraries (read-only), its own
+// folder and a private /tmp. It has no network and sees only its own processes.
 #pragma once
 
 #include <string>
@@ -8,13 +8,14 @@
 
 namespace faultrig::live {
 
-inline constexpr const char* confined_folder = "/submission";  // where its folder is, inside
+// the program's folder, as it sees it
+inline constexpr const char* confined_folder = "/submission";
 
-// Puts the calling process into namespaces of its own. Empty, or why it cannot be: then nothing has
-// changed. Its next child is the first process of the PID namespace.
+// Moves the calling process into new namespaces; its next child becomes PID 1. Returns an empty
+// string, or the reason for a failure, in which case nothing has changed.
 std::string enter_namespaces();
-// Within them: makes the new root, and changes to the program's folder there. Empty, or what was
-// refused; then the calling process is of no more use.
+// Builds the new root file system in those namespaces, and changes to the program's folder. Returns
+// an empty string, or the reason for a failure, after which the calling process is unusable.
 std::string make_view(const ConfineOptions& options);
 
 }  // namespace faultrig::live
