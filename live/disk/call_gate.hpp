@@ -24,10 +24,12 @@ class CallGate {
  public:
   using IsKilled = std::function<bool()>;
 
+  // Blocks a modifying call if a crash point has been reached.
   bool pass_change(const IsKilled& is_killed);
-  // `operation` is "before rename", "after sync" and so on.
+  // Counts a visit to a crash site, and blocks if the rule selects that site. `operation` is
+  // "before rename", "after sync" and so on.
   bool pass_site(std::string_view operation, std::string_view path, const IsKilled& is_killed);
-  // A sync takes `delay`, and does not end while the power is failing.
+  // Blocks a sync for `delay`, and for as long as the power is failing.
   bool pass_sync(std::chrono::nanoseconds delay, const IsKilled& is_killed);
 
   // Waits a few milliseconds for a sync, because most systems have unsynced data only during one.
@@ -53,11 +55,9 @@ class CallGate {
   Clock::time_point stalled_until_;
 };
 
-// Names the sites of the fault `crash-point`, such as "after rename snapshot-N.tmp".
+// Normalizes a path for the name of a crash site, such as "after rename snapshot-N.tmp", so that
+// one statement of the program gives one site however many files it handles.
 //
-// Idea: the parts of a path that vary from run to run are replaced, so that one statement of the
-// program gives one site however many files it handles.
-
 // Decimal and hexadecimal numbers become "N", and the random part of a temporary name becomes "X".
 // The root directory, whose path is empty, becomes ".". The result is printable ASCII.
 std::string normalize_site_path(std::string_view path);

@@ -19,39 +19,38 @@
 
 namespace faultrig::live {
 
-// The files of a node's disk as the kernel knows them: by a number for each, whatever it is called.
+// The inode table of a node's disk: the ids by which the kernel refers to files in FUSE requests.
 //
-// Idea: a file that the kernel may still ask for is held by a descriptor of ours. So it can be
-// read, changed and looked at after it was renamed, replaced or removed, and all names of a file
-// lead to one number. Cost: a descriptor for each file that the kernel remembers. Runs raise their
-// limit, which is ours.
+// Idea: we keep a descriptor of every file that the kernel may still ask for. So a file stays
+// accessible after it is renamed, replaced or removed, and all its names map to one id.
+// Cost: a descriptor for each file that the kernel remembers. We inherit the run's raised limit.
 
-// Calls may come from many threads.
+// Thread-safe.
 class Inodes {
  public:
   using Id = std::uint64_t;
-  static constexpr Id root = 1;  // where everything lies
+  static constexpr Id root = 1;  // the disk's root directory
 
   explicit Inodes(Descriptor folder);
 
-  // A descriptor that only names the file (O_PATH). Requires that the kernel still knows the id.
+  // Returns the file's O_PATH descriptor. The kernel must still know the id.
   int at(Id id);
-  // The entry of a folder, and what is to know about it. 0, with errno, where there is none. Each
-  // answer counts until it is forgotten.
+  // Looks up a directory entry, fills in `about` and returns the file's id, or returns 0 and sets
+  // errno. Each success adds a reference, which `forget` releases.
   Id look_up(Id folder, const char* name, struct stat& about);
   void forget(Id id, std::uint64_t times);
   std::vector<Id> all();
-  // 0 if the kernel does not know the file with this inode number.
+  // Returns the id of the file with this inode number, or 0 if the kernel does not know it.
   Id id_of(ino_t number);
   // Makes look_up() find this file in the root. Call it once, before any other thread runs.
   Id add_hidden(std::string name, Descriptor file);
 
  private:
-  using Place = std::pair<dev_t, ino_t>;  // stays taken for as long as we hold the file
+  using Place = std::pair<dev_t, ino_t>;  // cannot be reused while we keep the file open
   struct Known {
     Descriptor file;
     Place place;
-    std::uint64_t times = 0;
+    std::uint64_t times = 0;  // the reference count
   };
   std::mutex mutex_;
   std::unordered_map<Id, Known> known_;
@@ -131,7 +130,8 @@ struct DiskState {
   std::atomic<bool> is_full = false, is_broken = false;
   std::atomic<std::uint64_t> synced = 0, delayed = 0, refused = 0;
 
-  // The error with which a call fails that makes a file grow, or any other; counted. 0: none.
+  // Returns the errno with which an active fault fails a call, and counts it; returns 0 if the call
+  // may proceed. `grows` says whether the call needs more space.
   int refusal(bool grows);
 };
 

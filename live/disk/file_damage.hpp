@@ -19,7 +19,7 @@ namespace faultrig::live {
 struct FileSelection {
   // Empty: all files, except those whose names are usual for configuration.
   std::vector<std::string> only;
-  std::vector<std::string> spared;  // in any case
+  std::vector<std::string> spared;  // never damaged, even if `only` matches
 };
 
 class FileDamager {
@@ -28,7 +28,7 @@ class FileDamager {
   DamagedFiles damage(const FileDamage& damage, const FileSelection& selection, Random& rng);
 
  private:
-  using Sizes = std::map<std::string, std::uint64_t>;  // by path below the folder; none is 0
+  using Sizes = std::map<std::string, std::uint64_t>;  // nonempty files, by relative path
 
   Sizes selected(const FileSelection& selection) const;
   DamagedFiles flip(const Sizes& files, std::uint64_t bits, Random& rng) const;

@@ -6,22 +6,24 @@
 
 namespace faultrig::live {
 
-// The entries of an open folder, one by one, as its reader goes through them in pieces: an entry
-// that did not fit into a piece is the first one of the next.
+// A cursor over a directory, for FUSE's readdir. The kernel reads a directory in batches, and an
+// entry that did not fit into one batch must be the first of the next.
 
 class FolderEntries {
  public:
-  // `folder`: a descriptor that names it. Where it cannot be read, errno says why.
+  // Opens the directory that the descriptor refers to. On failure, `are_open` returns false and
+  // errno is set.
   explicit FolderEntries(int folder);
   ~FolderEntries();
   FolderEntries(const FolderEntries&) = delete;
   FolderEntries& operator=(const FolderEntries&) = delete;
   bool are_open() const { return entries_ != nullptr; }
 
-  // Behind the entry that has this `d_off`; 0: the beginning, and what is new is seen.
+  // Seeks to just after the entry with this `d_off`. An offset of 0 rewinds, which makes new
+  // entries visible.
   void go_to(off_t offset);
-  const dirent* next();  // the same one until it is passed; nullptr at the end
-  void pass();
+  const dirent* next();  // returns the current entry without advancing; nullptr at the end
+  void pass();           // advances to the following entry
 
  private:
   DIR* entries_ = nullptr;

@@ -1,4 +1,4 @@
-// The control side of disks that can fail: one for a node, and those of a whole run.
+// The control process's handles to the nodes' fault-injecting disks.
 #pragma once
 
 #include <sys/types.h>
@@ -16,16 +16,16 @@
 
 namespace faultrig::live {
 
-// Our side of the disk of a node that can fail: the program faultrig_disk, mounted over the node's
-// data folder for as long as this lives.
-
-// Why there can be none here, and what would make it possible; empty when there can.
+// Returns why disk faults are unsupported on this host, with a remedy, or an empty string if they
+// work.
 std::string disks_cannot();
 
+// Runs faultrig_disk, a FUSE file system that is mounted over the node's data folder while this
+// object lives.
 class NodeDisk {
  public:
-  // `space`: the file of a mount namespace in which it is to be seen, by all users; empty: ours, by
-  // us. Throws EnvironmentError.
+  // `space` is the file of the mount namespace in which to mount the disk, for all users. If it is
+  // empty, the disk is mounted in our namespace, for our user only. Throws EnvironmentError.
   NodeDisk(const NodeName& node, const std::filesystem::path& folder, std::uint64_t seed,
            const std::filesystem::path& programs, const std::string& space = "");
   ~NodeDisk();
@@ -34,7 +34,8 @@ class NodeDisk {
 
   // From now on a sync does not return. Kill the node next, and then call fail_power().
   void begin_power_failure();
-  // Loses what was not synced. The node must not run. `processes` is not known here.
+  // Loses unsynced changes, as a power failure would. The node must not be running. The result's
+  // `processes` is not filled in.
   PowerLoss fail_power();
   void set(const DiskRule& rule);
   DiskCounters counters();
@@ -49,17 +50,17 @@ class NodeDisk {
   NodeName node_;
   FileSelection damageable_;
   pid_t program_ = -1;
-  Descriptor line_;  // to and from it
+  Descriptor line_;  // the connection to faultrig_disk
 };
 
-// The disks of all nodes of a run that can fail: none where the plan has no faults of them.
-
-// Power failures included. Nodes are given a disk that can fail only where it is going to.
+// Returns whether the plan may inject disk faults or power failures. Only then do nodes get a
+// NodeDisk.
 bool has_disk_faults(const RunPlan& plan);
 
+// The disks of a run's nodes. It is empty if the plan has no disk faults.
 class NodeDisks {
  public:
-  // Mounts one over the node's data folder; `space` as for a NodeDisk. Throws EnvironmentError.
+  // Mounts a disk over the node's data folder. `space` is as for NodeDisk. Throws EnvironmentError.
   void add(const RunPlan& plan, const TargetManifest& manifest, const NodeName& node,
            const std::filesystem::path& folder, const std::filesystem::path& programs,
            const std::string& space = "");

@@ -68,9 +68,9 @@ int at_site(fuse_req_t request, const std::string& operation, const std::string&
   return result;
 }
 
-// --- names ---
+// --- Directory entries ---
 
-// No number: there is none, and errno says why.
+// Looks up an entry. If it does not exist, the result's inode number is 0 and errno is set.
 fuse_entry_param entry_of(Inodes& inodes, fuse_ino_t folder, const char* name) {
   fuse_entry_param entry{};
   entry.attr_timeout = entry.entry_timeout = remembered_s;
@@ -165,7 +165,7 @@ void read_link(fuse_req_t request, fuse_ino_t id) {
   ::fuse_reply_readlink(request, text);
 }
 
-// --- attributes ---
+// --- Attributes ---
 
 void reply_attributes(fuse_req_t request, fuse_ino_t id) {
   struct stat about {};
@@ -242,7 +242,7 @@ void reply_extended(fuse_req_t request, fuse_ino_t id, const char* name, std::si
   size == 0 ? ::fuse_reply_xattr(request, known) : ::fuse_reply_buf(request, told.data(), known);
 }
 
-// --- what files hold ---
+// --- File contents ---
 
 // Writing needs reading as well, since what is overwritten is kept. The kernel sees to O_APPEND.
 int flags_for(const fuse_file_info* info) {
@@ -409,7 +409,7 @@ void seek(fuse_req_t request, fuse_ino_t, off_t offset, int whence, fuse_file_in
   ::fuse_reply_lseek(request, found);
 }
 
-// --- what folders hold ---
+// --- Directory listings ---
 
 FolderEntries& entries_of(const fuse_file_info* info) {
   // NOLINTNEXTLINE(performance-no-int-to-ptr): libfuse keeps a number

@@ -1,5 +1,5 @@
-// The file system of one node: what it does goes to a folder, and what it has not synced can be
-// lost.
+// The FUSE file system of one node. It passes operations through to a backing folder, and can lose
+// what has not been synced.
 #pragma once
 
 #include <string>
@@ -13,16 +13,18 @@ namespace faultrig::live {
 
 class MountedDisk {
  public:
-  // Mounts over `place`; `state` must outlive this. `is_for_all`: other users than ours see it too.
-  // Requires that this process stands in /proc/self/fd and has no umask. Throws EnvironmentError.
+  // Mounts the disk over `place`. `state` must outlive this. With `is_for_all`, other users can
+  // access it too. The process's working directory must be /proc/self/fd, and its umask 0. Throws
+  // EnvironmentError.
   MountedDisk(DiskState& state, const std::string& place, bool is_for_all);
   MountedDisk(const MountedDisk&) = delete;
   MountedDisk& operator=(const MountedDisk&) = delete;
 
-  void serve();  // for as long as this process lives
-  // To be called when files were changed beneath: the kernel remembers what it has seen of them.
+  void serve();  // handles requests until the process exits
+  // Invalidates the kernel's caches of all files and of the `changed` directory entries. Call it
+  // after changing the backing folder directly.
   void show_anew(const std::vector<UndoLog::Entry>& changed = {});
-  void give_back();  // shows the folder as it is again; files that are open stay ours
+  void give_back();  // unmounts lazily: files that are open are still served
 
  private:
   DiskState& state_;

@@ -1,5 +1,8 @@
-// The files of a disk that can fail: where they are kept, how changes are recorded, and which of
-// them a power failure undoes.
+// Applies changes to a disk's files, and undoes those that a power failure loses.
+//
+// Idea: files are changed in place, so that reading costs nothing extra, and what a change destroys
+// is kept until it is synced or 30 seconds old. power_model.hpp decides what to undo.
+// Cost: a read of what is overwritten, and a descriptor for each unsynced or removed file.
 #pragma once
 
 #include <sys/types.h>
@@ -61,16 +64,17 @@ struct DiskLoss {
   std::uint64_t entries = 0;
 };
 
-// To be applied in the order of its fields.
+// The effect of one power failure. Apply the fields in their order.
 struct PowerOutcome {
   std::size_t kept = 0;         // the changes from this index on are undone, the latest first
-  std::vector<LostRange> lost;  // of earlier writes, the latest first; they get their old bytes
-  std::map<std::uint64_t, std::uint64_t> sizes;  // of the files that those writes changed
+  std::vector<LostRange> lost;  // parts of earlier writes to revert, the latest first
+  std::map<std::uint64_t, std::uint64_t> sizes;  // the final sizes of those writes' files
   DiskLoss loss;
 };
 
-// `changes` are in the order in which they were made, without those of files that were synced
-// afterwards. The first `committed` of them came before the last commit of the journal.
+// Randomly chooses what a power failure loses. `changes` are in the order in which they were made,
+// without those of files that were synced afterwards. The first `committed` of them came before the
+// last commit of the journal.
 PowerOutcome draw_power_outcome(std::span<const DiskChange> changes, std::size_t committed,
                                 Random& random);
 
@@ -83,7 +87,8 @@ class BackingFolder {
   BackingFolder(int root, int descriptors) : root_(root), descriptors_(descriptors) {}
 
   int root() const { return root_; }
-  // Relative to the root, which is "". A removed file has the path that it had last.
+  // Returns the path relative to the root, which is "". A removed file has the path that it had
+  // last.
   std::string path_of(int file) const;
   std::string path_of(int folder, const char* name) const;
 
@@ -100,12 +105,6 @@ class BackingFolder {
   int root_;
   int descriptors_;
 };
-
-// Makes the changes to a disk's files, and undoes those that a power failure loses.
-//
-// Idea: files are changed in place, so that reading costs nothing extra, and what a change destroys
-// is kept until it is synced or 30 seconds old. The power model above decides what to undo.
-// Cost: a read of what is overwritten, and a descriptor for each unsynced or removed file.
 
 enum class SyncScope : std::uint8_t {
   data,  // fdatasync
@@ -128,7 +127,7 @@ class UndoLog {
   struct Sync {
     ino_t file = 0;
     std::uint64_t until = 0;  // the number of the first change that it does not cover
-    bool commits = false;     // the journal, which has the directory entries and sizes of all files
+    bool commits = false;     // it commits the journal: all files' directory entries and sizes
   };
 
   explicit UndoLog(BackingFolder backing) : backing_(backing) {}
@@ -150,19 +149,20 @@ class UndoLog {
   void end_sync(const Sync& sync);
   void sync(int file, SyncScope scope) { end_sync(begin_sync(file, scope)); }
   void sync_all();
-  // Throws EnvironmentError if the backing file system refuses.
+  // Simulates a power failure by undoing a random part of the unsynced changes. Throws
+  // EnvironmentError if the backing file system refuses.
   Result fail_power(Random& random);
 
  private:
   using Clock = std::chrono::steady_clock;
   struct Place {
     Entry entry;
-    std::string path;  // as it was right after the change; empty: there is no such place
+    std::string path;  // as it was right after the change; empty if the entry is unused
   };
   struct Change {
     DiskChange what;
     Clock::time_point at = Clock::now();
-    std::shared_ptr<Descriptor> file = {};  // that was changed, removed or replaced
+    std::shared_ptr<Descriptor> file = {};  // the file that was changed, removed or replaced
     std::string before = {};                // the bytes that were at what.offset
     Place from = {};                        // the entry that was removed or renamed
     Place to = {};                          // the entry that was created, or the new name
@@ -175,6 +175,7 @@ class UndoLog {
     std::uint64_t data = 0, all = 0;
   };
 
+  // Logs a change and saves the bytes that it is about to overwrite. Returns false on failure.
   bool remember(DiskChange::Kind kind, int file, off_t offset, off_t end);
   Place place_of(int folder, const char* name) const;
   void add(Change change);
@@ -190,7 +191,7 @@ class UndoLog {
   std::deque<Change> changes_;  // oldest first
   std::uint64_t next_number_ = 1;
   std::uint64_t committed_until_ = 1;     // the journal has the changes with lower numbers
-  std::map<ino_t, InodeChanges> inodes_;  // that have changed since then
+  std::map<ino_t, InodeChanges> inodes_;  // the inodes changed since that commit
   std::map<ino_t, std::weak_ptr<Descriptor>> files_;  // lets the changes share a descriptor
 };
 
