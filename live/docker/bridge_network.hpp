@@ -1,4 +1,4 @@
-// A bridge network of the engine's for one run, and the container that holds a node's place in it.
+// The Docker bridge network of one run, and the helper container that holds a node's address on it.
 #pragma once
 
 #include <filesystem>
@@ -11,18 +11,19 @@ namespace faultrig::live {
 
 struct BridgeNetwork {
   std::string name;
-  std::string gateway;  // the bridge's own address, on the engine's machine; may be empty
+  std::string gateway;  // the bridge's own address on the Docker host; may be empty
 };
 
-// Subnet and addresses are the engine's choice, so that runs do not meet. Removed with the
-// containers of the run. Throws EnvironmentError.
+// Creates the network, which is removed with the run's containers. Docker chooses the subnet and
+// the addresses, so that concurrent runs do not collide. Throws EnvironmentError.
 BridgeNetwork make_bridge_network(const EngineClient& engine, const std::string& run,
                                   const Value& labels);
 
-// Whether an address is one of this machine's.
+// Returns whether the address belongs to this host.
 bool is_address_of_ours(const std::string& ip);
 
-// The helper of a node on that network. Throws EnvironmentError when its image cannot be made.
+// Plans a node's helper container on that network. Throws EnvironmentError if its image cannot be
+// built.
 ContainerPlan plan_helper(const EngineClient& engine, const RunContainers& run,
                           const std::filesystem::path& programs, const NodeName& node,
                           const BridgeNetwork& network);

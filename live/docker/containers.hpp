@@ -1,4 +1,4 @@
-// One container of a run, seen through the engine: made, started, killed, stopped for a while.
+// Creates, starts, kills and pauses a single container through the Docker engine's API.
 #pragma once
 
 #include <sys/types.h>
@@ -15,12 +15,13 @@
 
 namespace faultrig::live {
 
-// A file or folder of this machine, and where it is seen inside.
+// A file or folder of this host, and its path in the container.
 struct BindMount {
   std::string from, to;
   bool is_read_only = false;
 };
 
+// The settings with which a container is created.
 struct ContainerPlan {
   std::string name;  // unique on the engine
   std::string image;
@@ -28,38 +29,38 @@ struct ContainerPlan {
   std::vector<std::string> environment;  // KEY=value
   Value labels;
   std::string network;             // "none", a network, or "container:ID" to share that one's
-  std::string host_name;           // empty: that of the shared network
+  std::string host_name;           // if empty, that of the container whose network it shares
   std::vector<std::string> hosts;  // NAME:ADDRESS, for /etc/hosts
-  std::string user;                // "UID:GID"; empty: as the image says
+  std::string user;                // "UID:GID"; if empty, the image's user
   std::vector<BindMount> binds;
-  std::string volume;                // a folder on the engine's disk that goes with the container
-  std::vector<std::string> volumes;  // more of them
+  std::string volume;  // the mount point of a volume that is removed with the container
+  std::vector<std::string> volumes;  // further such mount points
   std::string volumes_from;          // the id of a container whose volumes are seen here as well
-  std::string folder;                // where the program starts; empty: as the image says
-  // The command is a first process itself, which reaps; else the engine puts its own before it.
+  std::string folder;                // the working directory; if empty, the image's
+  // The command acts as PID 1 and reaps orphans itself. Otherwise Docker runs its own init first.
   bool is_init = false;
-  std::vector<std::string> capabilities;  // beside the engine's usual ones: "SYS_PTRACE"
-  // Its standard input is a stream, which ends when who attached to it first goes.
+  std::vector<std::string> capabilities;  // in addition to Docker's defaults: "SYS_PTRACE"
+  // Keeps standard input open until the first client that attached to it disconnects.
   bool has_input = false;
-  // A TCP port that the engine's machine hands on, at that address and a port of the engine's
-  // choice. 0: none.
+  // A TCP port of the container to publish on the Docker host, at the address `publish_at` and a
+  // port that Docker chooses; 0 for none.
   std::uint16_t published_port = 0;
   std::string publish_at;
-  Value::Map host_settings;  // more of the engine's HostConfig
+  Value::Map host_settings;  // additional fields for Docker's HostConfig
 };
 
-// Where a container is on a network of the engine's, while it runs.
+// The address of a running container on a Docker network.
 struct ContainerAddress {
   std::string ip;
   std::string gateway;
-  std::uint16_t published = 0;  // the port on the engine's machine; 0 when there is none
+  std::uint16_t published = 0;  // the published port on the Docker host; 0 if there is none
 };
 
 struct ContainerState {
-  std::string status;    // the engine's word: "created", "running", "paused", "exited" ...
+  std::string status;    // as Docker reports it: "created", "running", "paused", "exited" ...
   bool running = false;  // also when paused
   bool paused = false;
-  pid_t process = 0;  // its first, as the engine's machine numbers it; 0 when it does not run
+  pid_t process = 0;  // its first process, as a PID on the Docker host; 0 if it is not running
   int exit_code = 0;
   std::string error;  // why it could not be started; may be empty
   bool out_of_memory = false;
@@ -71,8 +72,8 @@ struct CommandResult {
   std::string output;
 };
 
-// A handle; the container itself stays until it is removed by its label (leftovers.hpp). `who` is
-// for messages: "node n1". All throw EnvironmentError.
+// A handle to a container, which outlives the handle until it is removed by its label
+// (leftovers.hpp). `who` names it in messages: "node n1". All members throw EnvironmentError.
 class Container {
  public:
   Container() = default;
@@ -80,25 +81,25 @@ class Container {
 
   const std::string& id() const { return id_; }
   void start() const;
-  // Puts the files of a tar archive into it, below its root; it need not run.
+  // Extracts a tar archive into the container's root. The container need not be running.
   void unpack(const std::string& archive) const;
-  // Ends every process in it, a paused one too, and waits until they are gone.
+  // Kills all its processes, even if it is paused, and waits until they are gone.
   void kill() const;
-  // False when it does not run (any more), or is so already.
+  // Both return false if the container is not running or is already in that state.
   bool pause() const;
   bool resume() const;
   ContainerState state() const;
-  // On that network. Throws EnvironmentError also when it is not there.
+  // Returns its address on `network`. Throws EnvironmentError if it is not on that network.
   ContainerAddress address(const std::string& network) const;
-  // How many processes it has, without the init; 0 when it does not run.
+  // Returns the number of its processes, not counting the init; 0 if it is not running.
   int count_processes() const;
-  // Waits until it does not run.
+  // Waits until the container has stopped.
   ContainerState await_end() const;
-  // Runs a command beside its program, to its end. Throws also when it takes longer than
-  // `timeout`; then the command runs on.
+  // Runs a command in the container, like `docker exec`, and waits for it. Throws if that takes
+  // longer than `timeout`; the command then keeps running.
   CommandResult run(const std::vector<std::string>& command,
                     std::chrono::milliseconds timeout) const;
-  // To what it writes, and with `input` to what it reads.
+  // Attaches to the container's output, and with `input` to its standard input too.
   OutputStream attach(bool input = false) const;
 
  private:
@@ -112,14 +113,13 @@ class Container {
   std::string who_;
 };
 
-// "exit 1", "signal 11 (SIGSEGV)": an exit code above 128 is a signal, as shells have it.
+// Describes the exit as "exit 1" or "signal 11 (SIGSEGV)". As in a shell, a code above 128 means a
+// signal.
 std::string how_it_ended(const ContainerState& state);
 
-// The same for several containers at once: an engine works on them side by side, and most of the
-// time of each is waiting. One thread each.
-
-// Calls body(0) ... body(count - 1), each on a thread of its own; when all have returned, throws
-// what the first of them threw.
+// Calls body(0) ... body(count - 1), each on its own thread. When all have returned, rethrows the
+// first one's exception, if any. Docker works on several containers at once, and its callers mostly
+// wait.
 template <typename Body>
 void in_parallel(std::size_t count, const Body& body) {
   std::vector<std::future<void>> calls;

@@ -1,7 +1,6 @@
-// Backend `docker`: every node a container of a Docker engine. What they are joined by is for the
-// plan to say (docker_options.hpp), or for what can be had.
-//
-// What a node writes to its output flows into log.txt, whatever the network.
+// Backend `docker`: every node is a Docker container. The containers are connected by faultrig's
+// switch or by a Docker bridge, depending on the plan (docker_options.hpp) and on what is
+// available. Either way, a node's output goes to its log.txt.
 #pragma once
 
 #include <filesystem>
@@ -16,67 +15,64 @@
 
 namespace faultrig::live {
 
-// plan.nodes nodes n1.... Removes what dead runs left on the engine. Call while the process has one
-// thread: a watcher is forked. Throws EnvironmentError.
+// Creates a cluster of `plan.nodes` nodes n1, n2 ..., and removes what dead runs have left on the
+// engine. It forks a watcher, so call it while the process has one thread. Throws EnvironmentError.
 std::unique_ptr<LiveCluster> make_docker_cluster(const DockerOptions& options,
                                                  const ClusterParts& parts);
 
-// The services of a compose file, on the switch: it takes root on the engine's machine. `services`
-// must outlive the cluster, which is also a ServiceCluster and is started through that.
+// Creates a cluster of a compose file's services. It uses the switch, so it needs root on the
+// Docker host. `services` must outlive the cluster, which is also a ServiceCluster and is started
+// through that interface.
 std::unique_ptr<LiveCluster> make_compose_cluster(const DockerOptions& options,
                                                   const ClusterParts& parts,
                                                   const Services& services);
 
-// Why not all of its clusters can do what some can; empty when all can, or none.
+// Returns why only some Docker clusters support the capability, or an empty string if all or none
+// do.
 std::string docker_sometimes_cannot(Capability capability);
 
-// Removes what dead runs left on the engine; a line about each. Nothing where there is no engine.
+// Removes what dead runs have left on the engine, and returns a line for each item. Does nothing if
+// there is no engine.
 std::vector<std::string> clean_docker();
 
-// Containers on a bridge network of the engine's own, for which its socket is all it takes: no
-// root, no process or file of the engine's machine, which may be another one.
-//
-// A node's network is held by a helper (helper_host.hpp), a container of ours with CAP_NET_ADMIN
-// there and nowhere else: it cuts the node's links by an nftables table in that namespace, as an
-// agent does on a host, and is spoken to over its standard input and output. It holds a lease:
-// without us it undoes its faults and ends. The node's container shares its network and its volume,
-// so that kill and start keep both. Everything else is asked of the engine.
-//
-// All clients are one machine, c1: their packets come from the bridge's own address or from ours,
-// whichever the engine makes of it, found out in a meeting (meeting.hpp).
-// Implemented in bridged_docker.cpp.
-
-// Why no such cluster can do it and what would make it possible; empty when some can.
+// Returns why no cluster on a bridge supports the capability, with a remedy, or an empty string if
+// some do.
 std::string bridge_cannot(Capability capability);
 
-// `why_no_switch`: what kept it from being a switched_docker; empty when nobody wanted one.
+// Creates a cluster on a Docker bridge network (bridged_docker.cpp). This needs only the engine's
+// socket: no root, and no access to the processes or files of the Docker host, which may be remote.
+// `why_no_switch` says why the switch could not be used, and is empty if it was not wanted.
+//
+// Each node's network namespace is held by a helper (helper_host.hpp), a container of ours that has
+// CAP_NET_ADMIN only there. Like the agent of a host, it cuts the node's links with an nftables
+// table. It takes requests on its standard input and output, under a lease: if they stop, it undoes
+// its faults and exits. The node's container shares the helper's network and volume, so both
+// survive a kill and restart. Everything else goes through the engine.
+//
+// All clients are on one host, c1. Depending on the engine, their packets arrive from the bridge's
+// address or from ours; a handshake finds out which (meeting.hpp).
 std::unique_ptr<LiveCluster> make_bridged_docker(const ClusterParts& parts,
                                                  const DockerOptions& options,
                                                  const std::string& why_no_switch);
 
-// Containers on faultrig's own user-space switch, as on backend `local`, so that links, rules and
-// counters are the same.
+// Creates a cluster on faultrig's user-space switch (switched_docker.cpp), so links, rules and
+// counters work as on backend `local`. With `services`, which must outlive the cluster, the nodes
+// are those of a compose file.
 //
-// A node's network namespace is held by a container of its own that does nothing, without any
-// network of the engine's; our TUN device is made in it. The container of the node itself shares
-// it, so that kill and start keep namespace, address and device. Client machines are namespaces of
-// this process. The node's folder (data, trace) is bound to /faultrig inside.
-// Implemented in switched_docker.cpp.
-
-// Throws NoSwitch (node_containers.hpp) where the devices cannot be made: without CAP_SYS_ADMIN,
-// or when the engine's processes are not among those of this machine that we see.
-// With `services`, which must outlive the cluster, the nodes are those of a compose file.
+// Each node's network namespace is held by an idle container, which has our TUN device and no
+// Docker network. The node's container shares that namespace, so its address and device survive a
+// kill and restart. Client hosts are namespaces of this process. The node's folder, with its data
+// and trace, is mounted at /faultrig.
+//
+// Throws NoSwitch (node_containers.hpp) if the devices cannot be created: without CAP_SYS_ADMIN, or
+// if we cannot see the containers' processes.
 std::unique_ptr<LiveCluster> make_switched_docker(const DockerOptions& options,
                                                   const ClusterParts& parts,
                                                   const Services* services = nullptr);
 
-// Can this machine run the docker backend? Found out by doing it and undoing it. For `faultrig
-// doctor`.
-// Implemented in docker_probes.cpp.
-
-// Is there an engine, may we use it, and can a container be joined to the switch, and reached on a
-// bridge? Makes and removes two containers and a network, and keeps their images. Call before any
-// thread exists.
+// Tests for `faultrig doctor` whether there is an engine, whether we may use it, and whether a
+// container can join the switch and be reached on a bridge (docker_probes.cpp). It creates and
+// removes two containers and a network, and keeps their images. Call it before any thread exists.
 std::vector<Probe> probe_docker(const std::filesystem::path& programs);
 
 }  // namespace faultrig::live

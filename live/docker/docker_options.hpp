@@ -1,16 +1,4 @@
-// What a plan says of the backend `docker`, in its table [docker]:
-//   network = "switch"     faultrig's own devices in the containers: takes root on the engine's
-//                          machine, which must be this one (docker_cluster.hpp)
-//             "bridge"     a network of the engine's: takes its socket, wherever it is
-//                          (docker_cluster.hpp)
-//             absent       "switch" where that can be had, else "bridge"
-//   address = "10.0.0.5"   for "bridge": the address of the engine's machine at which nodes' ports
-//                          are published and reached; absent: whatever works without leaving it
-//   boot_times = true      whether, on the switch, every node has been up for another length of
-//                          time, drawn from the seed
-//   trap_waits = false     whether, on the switch, waits until a time of the wall clock follow the
-//                          node's clock too
-//   names = ["db1", "db2"] of the nodes, instead of n1, n2 ...: those of a compose file's services
+// The table [docker] of a plan.
 #pragma once
 
 #include <optional>
@@ -23,15 +11,21 @@ namespace faultrig::live {
 enum class DockerNetwork { switch_network, bridge };
 
 struct DockerOptions {
+  // "switch" puts faultrig's own devices into the containers, and needs root and a local engine.
+  // "bridge" uses a Docker network, and needs only the socket of an engine anywhere
+  // (docker_cluster.hpp). If absent, the switch is used where possible, and otherwise a bridge.
   std::optional<DockerNetwork> network;
+  // For a bridge: the Docker host's address, at which the nodes' ports are published and reached.
+  // If empty, we use whatever works without leaving that host.
   std::string address;
-  bool boot_times = true;
-  bool trap_waits = false;
+  bool boot_times = true;   // on the switch, each node has its own uptime, drawn from the seed
+  bool trap_waits = false;  // on the switch, waits for a wall-clock time follow the node's clock
   bool has_clock_faults = false;
   bool has_disk_faults = false;  // power failures included
 };
 
-// Throws UsageError.
+// Reads the table. Its key `names` replaces n1, n2 ... with other node names, such as those of a
+// compose file's services. Throws UsageError.
 DockerOptions docker_options(const RunPlan& plan);
 
 }  // namespace faultrig::live

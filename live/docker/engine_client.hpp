@@ -1,9 +1,9 @@
-// Talks to a Docker engine: HTTP/1.1 over its unix socket, one connection a request, every request
-// under a deadline.
+// A client of the Docker engine's API: HTTP/1.1 over its unix socket, with one connection and a
+// deadline for each request.
 //
-// The version of the API is negotiated: what we need has not changed since 1.30 (Docker 17.06), so
-// we speak 1.41 where the engine does, else the nearest that it knows.
-// Source: https://docs.docker.com/reference/api/engine/. Cost: a connection is some 50 us.
+// The API version is negotiated. What we need has not changed since 1.30 (Docker 17.06), so we use
+// 1.41 if the engine supports it, and otherwise the nearest version that it does.
+// Source: https://docs.docker.com/reference/api/engine/. Cost: about 50 us for a connection.
 #pragma once
 
 #include <chrono>
@@ -17,7 +17,7 @@
 namespace faultrig::live {
 
 struct EngineRequest {
-  std::string purpose;  // what for, as it stands after "cannot": "start node n1"
+  std::string purpose;  // follows "cannot" in an error message: "start node n1"
   std::string method;
   std::string path;  // with its query, without the version: "/containers/json?all=1"
   std::string body = {};
@@ -28,17 +28,17 @@ struct EngineRequest {
 struct EngineReply {
   unsigned status = 0;
   std::string body;
-  bool ok() const { return status / 100 == 2 || status == 304; }  // 304: it was so already
+  bool ok() const { return status / 100 == 2 || status == 304; }  // 304: nothing had to change
 };
 
 // What a container writes, from the moment of attaching until it ends.
 struct OutputStream {
-  Descriptor socket;  // frames of log_pump.hpp; closed by the engine at the end
-  std::string first;  // what came with the answer
+  Descriptor socket;  // carries LogFrames (log_pump.hpp); the engine closes it at the end
+  std::string first;  // the stream's first bytes, which arrived with the HTTP response
 };
 
-// Its calls may be made by several threads at once. All throw EnvironmentError that names the
-// purpose, the engine's socket, what came back and what to do.
+// Thread-safe. All members throw an EnvironmentError that names the request's purpose, the engine's
+// socket, the response and a remedy.
 class EngineClient {
  public:
   // Asks the engine for its version.
@@ -48,18 +48,19 @@ class EngineClient {
   const std::string& engine_version() const { return engine_version_; }  // "20.10.24"
   const std::string& api_version() const { return api_version_; }        // "1.41"
 
-  // The answer, whatever its status.
+  // Sends a request and returns the response, whatever its status.
   EngineReply ask(const EngineRequest& request) const;
-  // The answer's JSON (nil when it is empty); a status that is no success is thrown.
+  // Sends a request and parses the response as JSON (nil if it is empty). Throws for an error
+  // status.
   Value ask_value(const EngineRequest& request) const;
-  // The same without the JSON, where an answer is not looked at or no JSON.
+  // Like ask_value, but returns the body unparsed.
   std::string ask_ok(const EngineRequest& request) const;
-  // Output from now on; attach before the start, and nothing is missed. With `input` the socket
-  // also takes what the container is to read.
+  // Returns a container's output from now on, so attach before starting it to miss nothing. With
+  // `input`, writes to the socket go to the container's standard input.
   OutputStream attach(const std::string& container, const std::string& purpose,
                       bool input = false) const;
 
-  // What the engine said no with.
+  // Builds the exception for a request that the engine has rejected.
   EnvironmentError refusal(const EngineRequest& request, const EngineReply& reply) const;
 
  private:
@@ -72,8 +73,8 @@ class EngineClient {
 // context, else /var/run/docker.sock. Throws EnvironmentError if that is not a unix socket.
 std::string engine_socket();
 
-// The version to speak with an engine that knows those from `oldest` to `newest`; empty when there
-// is none. Versions are "1.41"; what is no version is older than all.
+// Returns the API version to use with an engine that supports `oldest` to `newest`, or an empty
+// string if none fits. Versions look like "1.41"; a malformed one counts as older than any other.
 std::string negotiate_version(std::string_view oldest, std::string_view newest);
 
 }  // namespace faultrig::live

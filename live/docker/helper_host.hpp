@@ -1,6 +1,7 @@
-// What a helper does for each request. It is the one program of a container that holds the network
-// of a node, with CAP_NET_ADMIN in it, and shares the node's folder: it cuts the node's links, and
-// tells what its files have got. live/agent has the words and the packet filter.
+// The request handlers of a node's helper. The helper is the only program in the container that
+// holds the node's network namespace, where it has CAP_NET_ADMIN, and it shares the node's folder.
+// It cuts the node's links and reports what is appended to its files. The protocol and the packet
+// filter are those of live/agent.
 #pragma once
 
 #include <filesystem>
@@ -14,10 +15,12 @@ namespace faultrig::live {
 
 class HelperHost {
  public:
-  // `folder`: the node's, here. `hosts`: where the names of the others are to stand.
+  // `folder` is the node's folder in this container. `hosts` is the hosts file that receives the
+  // other nodes' names.
   HelperHost(std::filesystem::path folder, std::filesystem::path hosts, std::string table)
       : folder_(std::move(folder)), hosts_(std::move(hosts)), table_(std::move(table)) {}
-  // Never throws for what the request says or the machine refuses: that is an answer.
+  // Executes a request. An invalid request or a system error gives a `refused` response, not an
+  // exception.
   AgentMessage handle(const AgentMessage& request);
 
  private:

@@ -1,4 +1,5 @@
-// The way to the helper of a node: the standard input and output of its container, over the engine.
+// The control process's side of a node's helper: the connection to it, and the checks that it makes
+// possible of the clients' route to the node. The free functions are defined in client_way.cpp.
 #pragma once
 
 #include <chrono>
@@ -14,9 +15,10 @@
 
 namespace faultrig::live {
 
+// The standard input and output of the helper's container, attached through the engine.
 class HelperStream final : public AgentStream {
  public:
-  // `where` is how messages call it. Attaches; bring_up() starts the container.
+  // Attaches to the container, which bring_up() then starts. `where` names the helper in messages.
   HelperStream(Container helper, std::string where);
 
   void bring_up() override { helper_.start(); }
@@ -24,34 +26,33 @@ class HelperStream final : public AgentStream {
   std::string read(std::chrono::milliseconds timeout) override;
 
  private:
-  [[noreturn]] void tell_end() const;
+  [[noreturn]] void tell_end() const;  // throws an EnvironmentError that says how the helper ended
 
   Container helper_;
   std::string where_;
   OutputStream stream_;
   LogFrames frames_;
-  std::string said_;  // before it greeted: why it cannot, if it says so
+  std::string said_;  // its output before the greeting, which may explain a failure
   bool has_greeted_ = false;
 };
 
-// The helpers of nodes as the control process calls them, and the ways of clients past them.
-// Implemented in client_way.cpp.
-
-// How messages call it: "node n1 (its helper)".
+// Returns the helper's name in messages: "node n1 (its helper)".
 std::string helper_of(const NodeName& node);
 
-// Begins to start it; wait_until_up tells how that went. Paths of `follow` are in the node's
-// folder.
+// Starts the helper in the background; AgentCaller::wait_until_up reports the result. The remote
+// paths in `follow` are relative to the node's folder.
 std::unique_ptr<AgentCaller> call_helper(const Container& helper, const NodeName& node,
                                          std::vector<FollowedFile> follow);
 
+// The clients' route to one node.
 struct ClientWay {
   NodeAddress address;     // where clients connect
-  std::string comes_from;  // the address from which they are seen to come
+  std::string comes_from;  // their source address, as the node sees it
 };
 
-// The address from which clients come who connect there, found out in a meeting, so before the node
-// runs. `port` is the node's. Throws EnvironmentError when it does not lead to the node.
+// Returns the source address that the node sees when a client connects to `there`. It uses a
+// handshake on the node's `port` (meeting.hpp), so the node must not be running yet. Throws
+// EnvironmentError if `there` does not lead to the node.
 std::string find_way(AgentCaller& helper, const NodeName& node, const NodeAddress& there,
                      std::uint16_t port);
 
@@ -61,10 +62,12 @@ struct WayToProbe {
   ClientWay way;
   std::uint16_t port;  // the node's
 };
-// Connects to all of them at once; those count from which a connection comes out at the node.
+// Connects over all routes in parallel. A route works only if the helper sees the connection arrive
+// at the node.
 Connectivity probe_ways(const std::string& client, const std::vector<WayToProbe>& ways,
                         std::chrono::milliseconds timeout);
 
+// Merges two measurements.
 Connectivity joined(Connectivity one, const Connectivity& other);
 
 }  // namespace faultrig::live

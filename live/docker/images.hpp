@@ -1,7 +1,6 @@
-// The images that nodes run from: the user's own, built from a Dockerfile, or an empty one with a
-// static program in it. What we make is named faultrig/NAME:HASH after its content and labelled
-// faultrig.image, so the next run finds it. `docker image prune --all --filter
-// label=faultrig.image` removes them all.
+// Finds or builds the nodes' images: the user's own, one from a Dockerfile, or an empty one with a
+// static program in it. Our images are named faultrig/NAME:HASH after their content, so the next
+// run finds them. `docker image prune --all --filter label=faultrig.image` removes them all.
 #pragma once
 
 #include <filesystem>
@@ -18,62 +17,63 @@ namespace faultrig::live {
 // The folder of programs in the images that we make.
 inline constexpr const char* image_programs = "/bin";
 
-// An image of nothing but this program, in image_programs. Throws EnvironmentError when the program
-// needs a dynamic linker, which such an image lacks, and when the engine refuses.
+// Returns the name of an image that contains only this program, in image_programs. Throws
+// EnvironmentError if the program needs a dynamic linker or the engine refuses.
 std::string image_of_program(const EngineClient& engine, const std::string& name,
                              const std::filesystem::path& program);
-// The image that the manifest names, or that its Dockerfile builds. Throws EnvironmentError: the
-// engine has none of that name; it does not build, with the end of the build log.
+// Returns the image that the manifest names, or builds one from its Dockerfile. Throws
+// EnvironmentError if the engine has no such image, or with the end of the log if the build fails.
 std::string image_of_recipe(const EngineClient& engine, const TargetManifest& manifest);
 
 struct ImageBuild {
-  std::string name;               // what the image is called after
+  std::string name;               // the NAME in the image's tag
   std::string who;                // for messages: "service db"
-  std::filesystem::path context;  // the folder that goes to the engine
+  std::filesystem::path context;  // the build context
   std::string dockerfile;         // relative to it
-  std::string stage = {};         // of the Dockerfile; empty: the last
+  std::string stage = {};         // the stage to build; empty for the last
   std::map<std::string, std::string> arguments = {};
 };
-// A name for that image which stays the same when its files change.
+// Returns a tag for the image that stays the same when its files change.
 std::string tag_of_build(const ImageBuild& build);
 // `purpose` is what follows "cannot" in an error.
 bool has_image(const EngineClient& engine, const std::string& image, const std::string& purpose);
 EnvironmentError build_failure(const std::string& purpose, const std::string& why,
                                const std::string& log);
-// Builds it, unless the engine has one of the same files. Throws EnvironmentError with the end of
-// the build log.
+// Builds the image, unless the engine has one from the same files, and returns its name. Throws
+// EnvironmentError with the end of the build log.
 std::string image_of_build(const EngineClient& engine, const ImageBuild& build);
 
-// What the engine says of an image: Entrypoint, Cmd, User ... Throws EnvironmentError when it has
-// none of that name.
+// Returns an image's configuration: Entrypoint, Cmd, User ... Throws EnvironmentError if the engine
+// has no such image.
 Value config_of_image(const EngineClient& engine, const std::string& image, const std::string& who);
 
-// The user that the image starts its program as is root.
+// Returns whether the image's default user is root.
 bool starts_as_root(const EngineClient& engine, const std::string& image);
 
-// False for what needs a dynamic linker or an interpreter, and for what is no 64-bit ELF file.
+// Returns whether these bytes are a 64-bit ELF program that needs no dynamic linker or interpreter.
 bool is_static_executable(std::string_view file);
 
-// What a build says: its log, and the error that ended it. Lines that are no JSON are passed over.
+// The output of an image build.
 struct BuildLog {
   std::string text;
-  std::string error;  // empty: it was built
+  std::string error;  // empty if the build succeeded
 };
+// Parses the engine's response to a build request. Lines that are not JSON are skipped.
 BuildLog read_build_log(std::string_view answer);
 
-// What a `.dockerignore` keeps out of a build context, read as `docker build` reads it: one pattern
-// a line, the last that fits decides, `!` takes back, a folder that is left out takes its files
-// along. Source: https://docs.docker.com/build/concepts/context/#dockerignore-files. Pure.
-// Implemented in ignored_files.cpp.
+// Decides which files a `.dockerignore` excludes from a build context, as `docker build` does. Each
+// line is a pattern, the last match decides, `!` includes a path again, and excluding a folder
+// excludes its files. It does no I/O.
+// Source: https://docs.docker.com/build/concepts/context/#dockerignore-files.
 
 class IgnoredFiles {
  public:
-  IgnoredFiles() = default;  // none
+  IgnoredFiles() = default;  // ignores nothing
   explicit IgnoredFiles(std::string_view text);
 
-  // `path` is relative to the context: "build/main.o".
+  // Returns whether the path is ignored. It is relative to the context: "build/main.o".
   bool contain(std::string_view path) const;
-  // Whether a pattern may take back what lies in a folder that is left out.
+  // Returns whether there is a `!` pattern, which may include a file in an ignored folder.
   bool have_exceptions() const { return have_exceptions_; }
 
  private:

@@ -1,9 +1,9 @@
-// Whose containers and networks are whose, and what becomes of them when the run is gone.
+// Tracks which run owns each container and network, and removes them when that run is gone.
 //
-// Each carries two labels: the run, and the launcher, that is the process that answers
-// for it. A launcher is gone beyond doubt when it was on this machine, in a PID namespace that we
-// can look into, and no such process is there any more. Others, on machines that share an engine or
-// in containers, are left alone.
+// Each has two labels: the run, and its launcher, the process that is responsible for it. A
+// launcher counts as gone only if it ran on this host, in a PID namespace that we can see, and no
+// longer exists. Runs launched from other hosts that share the engine, or from containers, are left
+// alone.
 #pragma once
 
 #include <optional>
@@ -28,15 +28,16 @@ struct Launcher {
 Launcher launcher_of(pid_t process);
 std::string to_label(const Launcher& launcher);
 std::optional<Launcher> launcher_from(std::string_view label);
-// `now` is what is found today under the launcher's pid on this machine.
+// Returns whether the launcher has certainly exited. `now` describes what currently has its PID on
+// this host.
 bool is_gone(const Launcher& launcher, const Launcher& now);
 
-// The name of this process's run in that folder: readable in `docker ps`, and unique on the engine,
-// which runs in other PID namespaces may share.
+// Returns a name for this process's run in `folder`. It is readable in `docker ps`, and unique on
+// the engine even among runs in other PID namespaces.
 std::string run_name(const RunFolder& folder);
 
-// What a run made on an engine; removed when this ends, and by a watcher when the control process
-// dies before.
+// Owns the containers and networks of a run. The destructor removes them, or a watcher process does
+// if the control process dies first.
 class RunContainers {
  public:
   // Forks the watcher, so call it while the process has one thread.
@@ -57,10 +58,10 @@ class RunContainers {
   Descriptor lifeline_;
 };
 
-// Ends and removes the containers of a run, then its networks; says what: "container NAME". A
-// network that is still in use is named and stays. Throws EnvironmentError.
+// Kills and removes a run's containers, and then its networks. Returns a line for each: "container
+// NAME". A network that is still in use is reported and kept. Throws EnvironmentError.
 std::vector<std::string> remove_things(const EngineClient& engine, const std::string& run);
-// The same for all runs whose launcher is gone.
+// Calls remove_things for every run whose launcher is gone.
 std::vector<std::string> remove_leftovers(const EngineClient& engine);
 
 }  // namespace faultrig::live

@@ -1,5 +1,4 @@
-// Carries what containers write into the logs of their nodes while they write it: one thread for
-// all of them.
+// Streams the output of containers into their nodes' logs, with one thread for all of them.
 #pragma once
 
 #include <array>
@@ -13,7 +12,8 @@
 
 namespace faultrig::live {
 
-// The engine sends the last of a container's output soon after its end.
+// How long to wait for the rest of a container's output, which the engine sends soon after its
+// exit.
 inline constexpr std::chrono::seconds log_patience{5};
 
 class LogPump {
@@ -23,10 +23,10 @@ class LogPump {
   LogPump(const LogPump&) = delete;
   LogPump& operator=(const LogPump&) = delete;
 
-  // Output of `node` goes to `log` from now on. Requires that none flows for it.
+  // Starts copying `output` to `log`. The node must not have an open stream already.
   void add(const std::string& node, OutputStream output, Descriptor log);
-  bool flows(const std::string& node) const;
-  // Until the engine has sent all, `timeout` at most; false when it had not.
+  bool flows(const std::string& node) const;  // whether the node's stream is still open
+  // Waits until the engine has closed the node's stream. Returns false on timeout.
   bool await_end(const std::string& node, std::chrono::milliseconds timeout);
 
  private:
@@ -34,22 +34,20 @@ class LogPump {
   std::unique_ptr<Implementation> implementation_;
 };
 
-// What an engine sends of a container's output: frames of 8 bytes (which stream, three zeros, the
-// length as a big-endian number) and so many bytes of output. Pure; output is passed on as it
-// comes, so a frame is never held in memory whatever length it claims.
-// Implemented in log_frames.cpp.
-
+// Decodes the engine's framing of a container's output (log_frames.cpp). A frame has an 8-byte
+// header (the stream, three zeros, a big-endian length) and then that many bytes. Output is passed
+// on as it arrives, so a frame is never buffered, whatever length it claims. It does no I/O.
 class LogFrames {
  public:
-  // Takes the next bytes of the stream, cut anywhere, and appends the output in them to `output`.
-  // False once what came cannot be frames: from then on nothing is taken.
+  // Decodes the next bytes of the stream, which may end anywhere, and appends their payload to
+  // `output`. After malformed input it returns false and decodes nothing more.
   bool take(std::string_view bytes, std::string& output);
 
  private:
   static constexpr std::size_t header_size = 8;
   std::array<unsigned char, header_size> header_{};
-  std::size_t header_bytes_ = 0;  // that are there
-  std::uint64_t left_ = 0;        // of the present frame
+  std::size_t header_bytes_ = 0;  // how much of the header has arrived
+  std::uint64_t left_ = 0;        // the bytes that remain of the current frame
   bool broken_ = false;
 };
 

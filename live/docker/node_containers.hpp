@@ -1,5 +1,5 @@
-// From plan and manifest to the containers of all nodes, and the first process of a container as
-// this machine sees it.
+// Plans the nodes' containers from a run's plan and manifest, and gives direct access to the
+// processes of a container on this host.
 #pragma once
 
 #include <chrono>
@@ -17,108 +17,113 @@
 
 namespace faultrig::live {
 
-// The folder of a node as it is seen inside: data, trace.
+// The path, in its container, of a node's folder with its data and trace.
 inline constexpr const char* folder_inside = "/faultrig";
 
 std::string container_name(const RunContainers& run, const NodeName& node);
 
-// Where the nodes are on this machine; makes their folders.
+// Creates the nodes' folders on this host, and returns each node's address and folder.
 std::vector<NodePlace> make_places(const ClusterParts& parts,
                                    const std::map<std::string, Ipv4>& addresses,
                                    const std::vector<NodeName>& nodes);
 
-// What the nodes of a target run from.
+// The image that a target's nodes run.
 struct TargetImage {
   std::string name;
-  std::string program;  // inside, of an image that we made of nothing else; empty: the user's own
+  std::string program;  // its path in our single-program image; empty for the user's own image
 };
-// Finds or makes it. Throws UsageError for what the manifest or the plan gets wrong,
-// EnvironmentError for what the engine refuses.
+// Finds or builds the target's image. Throws UsageError for a mistake in the manifest or plan, and
+// EnvironmentError if the engine refuses.
 TargetImage image_of_target(const ClusterParts& parts, const EngineClient& engine,
                             const std::vector<NodePlace>& places);
 
-// The containers of the nodes themselves, without network and folder.
+// Plans the nodes' own containers, without their network and folder.
 std::vector<ContainerPlan> plan_nodes(const ClusterParts& parts, const TargetImage& image,
                                       const RunContainers& run,
                                       const std::vector<NodePlace>& places);
 
-// In the order of the nodes.
+// The planned containers of a cluster. Every list is in the order of the nodes.
 struct NodeContainers {
-  std::vector<NodePlace> places;  // on this machine
-  std::vector<ContainerPlan> holders;
-  std::vector<ContainerPlan> nodes;  // without their network
-  bool as_root = false;              // their programs start as
-  // What tells the system of nodes that join or leave it, in a container of its own each time; as
-  // `nodes`. Empty where no fault needs it.
+  std::vector<NodePlace> places;       // with the paths on this host
+  std::vector<ContainerPlan> holders;  // these keep the nodes' network namespaces alive
+  std::vector<ContainerPlan> nodes;    // without their network
+  bool as_root = false;                // the nodes' programs start as root
+  // The containers that announce a node's joining or leaving to the system; a new one runs for each
+  // change. Empty if no fault changes the membership.
   std::map<MemberChange, std::vector<ContainerPlan>> tellers;
 };
 
-// The same of what tells the system of nodes that join or leave it.
+// Like plan_nodes, for the containers that announce a membership change.
 std::vector<ContainerPlan> plan_tellers(const ClusterParts& parts, const TargetImage& image,
                                         const RunContainers& run,
                                         const std::vector<NodePlace>& places, MemberChange change);
 
-// Finds or makes the images, and the folders of the nodes, which are bound to those of this
-// machine. Throws as image_of_target does.
+// Plans all containers. It finds or builds the images, and creates the nodes' folders on this host,
+// which are bind-mounted. Throws as image_of_target does.
 NodeContainers plan_containers(const ClusterParts& parts, const EngineClient& engine,
                                const RunContainers& run,
                                const std::map<std::string, Ipv4>& addresses,
                                const std::vector<NodeName>& nodes);
 
-// Whether the manifest asks for more on a node than one program, or nodes join and leave: then an
-// agent of ours starts or tells it all. Throws EnvironmentError when that cannot travel into a
-// container.
+// Returns whether the containers need faultrig_agent, because a node is more than a single program
+// or the membership may change. Throws EnvironmentError if the agent cannot run in a container.
 bool needs_agent(const ClusterParts& parts);
-// The agent as a tar archive for the root of a container that cannot see our files.
+// Returns the agent as a tar archive, to extract into the root of a container that cannot see our
+// files.
 std::string agent_archive(const std::filesystem::path& programs);
 
 inline constexpr const char* init_program = "faultrig_init";
-// Programs of ours can run in any image where they are linked statically.
+// Returns whether one of our programs is statically linked, and so can run in any image.
 bool can_travel(const std::filesystem::path& programs, const std::string& program);
 
-// What an init of ours, in place of the engine's, does for a node before its program starts.
+// The clock settings that our init, which replaces Docker's, applies before a node's program
+// starts.
 struct NodeTimes {
-  std::filesystem::path clock;        // folder of the clock that its programs follow; empty: none
-  bool trap_waits = false;            // in their waits too
-  std::chrono::seconds since_boot{};  // zero: the machine's
+  std::filesystem::path clock;        // the folder of the node's NodeClock; empty for none
+  bool trap_waits = false;            // waits follow that clock too
+  std::chrono::seconds since_boot{};  // the node's uptime; zero keeps the host's
 };
-// Nothing when there is nothing to do. A time since boot takes a program that starts as root.
-// Throws EnvironmentError when the init cannot travel into a container.
+// Makes the container start through our init with these settings, unless they change nothing.
+// Setting the uptime requires a program that starts as root. Throws EnvironmentError if the init is
+// not statically linked.
 void give_times(ContainerPlan& node, const std::filesystem::path& programs, const NodeTimes& times);
 
-// The container that keeps the network of a node; its first environment entry is a mark that no
-// other process has. `hosts` are NAME:ADDRESS.
+// Plans the idle container that keeps a node's network namespace alive. Its first environment entry
+// is unique, and identifies its process. `hosts` are NAME:ADDRESS.
 ContainerPlan plan_holder(const EngineClient& engine, const RunContainers& run,
                           const std::filesystem::path& programs, const NodeName& node,
                           const std::vector<std::string>& hosts);
 
-// The devices of the switch cannot be made from here.
+// Thrown if this process cannot create the switch's devices in containers.
 struct NoSwitch : EnvironmentError {
   using EnvironmentError::EnvironmentError;
 };
 
-// The first process of a running container. Held by a descriptor, so that it is never mistaken for
-// another that got its number.
+// The first process of a running container. It is held by a pidfd, so a reused PID cannot be
+// mistaken for it.
 class ContainerProcess {
  public:
   ContainerProcess() = default;
-  // The process of a container that was just started. It has ended already when the container is
-  // gone. With `mark`, an entry of its environment, throws NoSwitch when the process of that number
-  // has not got it: then the engine numbers processes otherwise than we do.
+  // Returns the process of a container that was just started. If the container is already gone,
+  // has_ended() is true. If `mark` is given and is missing from that process's environment, throws
+  // NoSwitch, since the engine's PIDs are then not ours.
   static ContainerProcess of(const Container& container, const NodeName& node,
                              const std::string& mark = "");
 
   pid_t pid() const { return pid_; }
   bool has_ended() const { return ends_within({}); }
-  // How many processes its container has, without the engine's init; 0 when it has ended.
+  // Returns the number of processes in the container, not counting Docker's init; 0 if it has
+  // ended.
   int count() const;
   // The command lines of those processes, with spaces between the arguments.
   std::vector<std::string> command_lines() const;
-  // The mount namespace in which the engine looks for what it binds into containers: a file.
+  // Returns the file of the mount namespace in which the engine resolves the sources of bind
+  // mounts.
   std::string engine_space() const;
-  // Ends all of them, without asking the engine; frozen ones end when they are woken.
+  // Kills all the container's processes, bypassing the engine. Frozen ones die when they are
+  // resumed.
   void kill() const;
-  // And waits until all are gone; false when they were not within `timeout`.
+  // Kills them and waits until all are gone. Returns false on timeout.
   bool kill_and_wait(std::chrono::milliseconds timeout) const;
 
  private:

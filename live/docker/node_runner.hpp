@@ -1,10 +1,9 @@
-// NodeRunner has nothing to do with runner/, which executes whole runs. It controls the program of
-// one node in its container: started, killed, paused, seen to end.
+// Starts, kills, pauses and monitors one node's container. It is unrelated to runner/, which
+// executes whole runs.
 //
-// Where the engine's processes are ours to see, the first process of the container is held by a
-// descriptor: a kill is a signal to it, and that it died is seen without asking the engine.
-// Elsewhere the engine is asked for all of it; that a program has ended is then noticed by the end
-// of its output.
+// If we can see the container's processes, we hold a pidfd of the first one, and use it to kill the
+// node and to detect its exit. Otherwise everything goes through the engine, and an exit is
+// detected by the end of the container's output.
 #pragma once
 
 #include <filesystem>
@@ -25,19 +24,20 @@ class NodeRunner {
         log_(std::move(log)),
         logs_(logs),
         sees_processes_(sees_processes) {}
-  // Made once everything it needs is there.
+  // The container is set later, because it can be created only when everything that it needs
+  // exists.
   void set_container(Container container) { container_ = std::move(container); }
   const Container& container() const { return container_; }
 
-  // As those of Cluster.
+  // These behave like the methods of Cluster.
   void start();
   int kill();
   int pause();
   int resume();
   NodeStatus status();
-  // Empty unless its processes are ours to see.
+  // Returns the command lines of its processes, or none if we cannot see them.
   std::vector<std::string> command_lines() const { return process_.command_lines(); }
-  // Ends what runs, also where the engine is gone if that can be; never throws.
+  // Kills the container, if possible even when the engine is gone. Never throws.
   void end();
 
  private:
@@ -45,16 +45,16 @@ class NodeRunner {
   int count() const;
   void kill_container();
   void note_end();
-  void expect_engine();
+  void expect_engine();  // asks the engine whether the container is still running
 
   NodeName name_;
   std::filesystem::path log_;
   LogPump& logs_;
   bool sees_processes_;
   Container container_;
-  ContainerProcess process_;  // while it runs and we see it
+  ContainerProcess process_;  // set while it runs, if we can see its processes
   NodeState state_ = NodeState::stopped;
-  std::string how_;  // it ended by itself
+  std::string how_;  // how it exited, if we did not kill it
   bool was_started_ = false;
   bool was_silent_ = false;  // its output ended though it runs, and the engine confirmed that
 };

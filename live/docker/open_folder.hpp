@@ -1,4 +1,4 @@
-// A folder in which the program of a container may do what it likes, whichever user it is.
+// Creates a folder that everyone may write to, since a container's program may run as any user.
 #pragma once
 
 #include <filesystem>

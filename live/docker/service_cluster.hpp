@@ -16,8 +16,8 @@ namespace faultrig::live {
 
 // What the kernel shows of one container.
 struct ServiceView {
-  std::set<std::uint16_t> ports;                      // on which other hosts can connect
-  std::set<std::uint16_t> local_ports;                // bound to another address, such as 127.0.0.1
+  std::set<std::uint16_t> ports;        // listening ports that other hosts can connect to
+  std::set<std::uint16_t> local_ports;  // bound to another address, such as 127.0.0.1
   std::map<NodeName, std::set<std::uint16_t>> peers;  // remote ports of its connections
   std::vector<std::string> processes;  // command lines, with spaces between the arguments
 };
@@ -26,14 +26,14 @@ class ServiceCluster {
  public:
   virtual ~ServiceCluster() = default;
 
-  // nullptr if the nodes come from a manifest. The other functions then must not be called.
+  // Returns nullptr if the nodes come from a manifest. The other functions must then not be called.
   virtual const Services* services() const = 0;
   // Starts the services that need not wait any longer, and returns those that are not ready. A
   // service that exits with status 0 before it has listened is a job, and leaves Cluster::nodes().
   // Throws EnvironmentError if a job or a health check has failed for good.
   virtual std::vector<Connectivity::Broken> advance() = 0;
   virtual ServiceView view(const NodeName& node) = 0;
-  // The nodes that clients use, with their ports. They move to the front of Cluster::nodes().
+  // Sets the nodes that clients use, with their ports. They move to the front of Cluster::nodes().
   virtual void set_client_ports(std::map<NodeName, std::uint16_t> ports) = 0;
   // From now on only faults stop and start nodes. The next Cluster::start of each does nothing.
   virtual void finish_start() = 0;

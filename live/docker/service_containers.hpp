@@ -1,8 +1,8 @@
-// From the services of a compose file to containers on our switch: what each runs, what it finds in
-// its file system, and by which names it knows the others.
+// Plans the containers for a compose file's services on our switch: their commands, their mounts
+// and the host names by which they find each other.
 //
-// Every run begins with empty volumes and ends without them. A folder of this machine that a node
-// may write to is a copy of the run's own, so a run changes nothing of the user's.
+// Every run starts with empty volumes and removes them at the end. A writable folder of this host
+// is copied for the run, so a run never changes the user's files.
 #pragma once
 
 #include <map>
@@ -14,23 +14,24 @@
 
 namespace faultrig::live {
 
-// A service that does its work and ends. It runs on the machine of a node.
+// A service that does its work and exits. It runs in the network namespace of a node.
 struct JobContainer {
   const ServicePlan* service;
   ContainerPlan container;  // without its network
-  std::size_t machine;      // the place of that node
+  std::size_t machine;      // the index of that node
   HealthCheck check;
 };
 
 struct ServiceContainers {
   NodeContainers nodes;
-  std::vector<HealthCheck> checks;  // of the nodes, in their order
+  std::vector<HealthCheck> checks;  // one for each node, in order
   std::vector<JobContainer> jobs;
   std::vector<std::string> notes;  // for the user
 };
 
-// Finds or builds the images and makes the folders. `services` must outlive what comes back. Throws
-// EnvironmentError: an image that is not there or does not build, a folder too large to copy.
+// Plans the containers, finds or builds their images, and creates their folders. `services` must
+// outlive the result. Throws EnvironmentError if an image is missing or fails to build, or if a
+// folder is too large to copy.
 ServiceContainers plan_services(const Services& services, const ClusterParts& parts,
                                 const EngineClient& engine, const RunContainers& run,
                                 const std::map<std::string, Ipv4>& addresses,

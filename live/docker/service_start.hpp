@@ -1,5 +1,8 @@
-// Starts the containers that run beside the nodes: the services of a compose file, and those that
-// announce membership changes.
+// Starts the services of a compose file in dependency order (`depends_on`), and reports which of
+// them are not ready yet.
+//
+// Nothing here blocks, so the caller polls. Once all services are up, only faults start and stop
+// nodes.
 #pragma once
 
 #include <chrono>
@@ -17,32 +20,26 @@
 
 namespace faultrig::live {
 
-// Starts the services of a compose file in the order in which they wait for each other
-// (`depends_on`), and knows what still keeps the cluster from being ready.
-//
-// Nothing here blocks: whoever waits for the cluster asks again and again. Once everybody is up,
-// nodes are started and ended by faults alone.
-
 class ServiceStart {
  public:
-  // All borrowed but the check.
+  // `service` and `runner` must outlive this.
   void add_node(const ServicePlan& service, const NodeName& node, NodeRunner& runner,
                 HealthCheck check);
   void add_job(const ServicePlan& service, std::unique_ptr<NodeRunner> runner,
                std::filesystem::path log, HealthCheck check);
-  // The node is a server: if it exits with status 0, that does not make it a job.
+  // Marks the node as a server, so that an exit with status 0 does not make it a job.
   void keep_as_node(const NodeName& node);
   // Whether it exited with status 0 before it was known to be a server.
   bool was_job(const NodeName& node) const;
   // From now on nothing is started or restarted here.
   void finish() { is_complete_ = true; }
 
-  // The node is yet to be started, or will be again.
+  // Returns whether this object is still responsible for starting or restarting the node.
   bool holds(const NodeName& node);
-  // Starts whoever has no longer to wait. Throws EnvironmentError for what will never be ready: a
-  // job that failed, a health check that does not pass.
+  // Starts the services whose dependencies are met. Throws EnvironmentError if one will never be
+  // ready, because a job or a health check has failed.
   void advance();
-  // Who is not ready, and why: "it waits for db". Empty when all are.
+  // Returns the services that are not ready, each with a reason such as "it waits for db".
   std::vector<Connectivity::Broken> missing() const;
   void end_jobs();
 
@@ -51,7 +48,7 @@ class ServiceStart {
     const ServicePlan* service;
     std::string name;
     NodeRunner* runner;
-    std::unique_ptr<NodeRunner> own = nullptr;  // of a job
+    std::unique_ptr<NodeRunner> own = nullptr;  // owns the runner of a job; null for a node
     std::filesystem::path log = {};
     bool is_server = false;
     bool is_started = false;
@@ -60,14 +57,15 @@ class ServiceStart {
     std::chrono::steady_clock::time_point started_at = {};
     HealthCheck check = {};  // without a command: it is healthy once it runs
     std::string check_said = {};
-    std::future<CommandResult> look = {};  // under way
+    std::future<CommandResult> look = {};  // the health check in progress
   };
   void look_at(Member& member);
   bool is_awaited_healthy(const Member& member) const;
   static std::string last_words_of(const Member& job);
   void look_at_health(Member& member);
+  // Throws UsageError if a service waits for the health of `member`, which has no health check.
   void refuse_vain_waiting(const Member& member) const;
-  // What the member waits for; empty: nothing.
+  // Describes the member's unmet dependencies; empty if there are none.
   std::string needs_of(const Member& member) const;
   bool is_at(const Member& member, ServiceState state) const;
 
@@ -75,20 +73,24 @@ class ServiceStart {
   bool is_complete_ = false;
 };
 
-// Containers that tell a system of nodes that join or leave it: one for each change, beside that of
-// the node, whose network and folder it shares (live/node/member_order.hpp).
+// Runs the containers that announce a node's joining or leaving to the system
+// (live/node/member_order.hpp). Each change gets a new container, which shares the node's network
+// and folder.
 
 class TellerContainers {
  public:
-  // Both must outlive it.
+  // `engine` and `logs` must outlive this.
   TellerContainers(const EngineClient& engine, LogPump& logs, bool sees_processes)
       : engine_(engine), logs_(logs), sees_processes_(sees_processes) {}
 
-  // As MemberControl::tell_members. `agent`: an archive for its root; empty: it has what it needs.
+  // Starts a container for MemberControl::tell_members. `agent` is a tar archive to extract into
+  // its root first, and may be empty.
   void tell(const NodeName& node, ContainerPlan plan, const std::filesystem::path& folder,
             const std::string& agent = "");
+  // Returns the last line of the node's latest container once that has succeeded, or nothing while
+  // it runs.
   std::optional<std::string> answer(const NodeName& node);
-  // Ends what runs; never throws.
+  // Kills the containers that are still running. Never throws.
   void end();
 
  private:
@@ -100,7 +102,7 @@ class TellerContainers {
   const EngineClient& engine_;
   LogPump& logs_;
   bool sees_processes_;
-  int count_ = 0;  // so far
+  int count_ = 0;  // the number of containers started so far
   std::map<NodeName, Teller> tellers_;
 };
 

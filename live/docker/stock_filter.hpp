@@ -1,14 +1,15 @@
-// What a container may ask of the kernel when nobody has given it more than usual.
+// Restricts a container to the system calls that Docker allows by default.
 //
-// Idea: an engine chooses a container's seccomp profile by the capabilities it is made with. Those
-// that a time namespace takes open more calls than they are wanted for, and stay open when the
-// capabilities are dropped. This filter closes them again. Source: the default profile of Docker's
-// engine, its entries for CAP_SYS_ADMIN; seccomp(2).
+// Idea: Docker chooses a container's seccomp profile by the capabilities that it is created with.
+// Those needed for a time namespace allow more calls than we want, even after the capabilities are
+// dropped. This filter forbids those calls again.
+// Source: the entries for CAP_SYS_ADMIN in Docker's default profile; seccomp(2).
 #pragma once
 
 namespace faultrig::live {
 
-// For this process and all that comes from it; call while it has CAP_SYS_ADMIN. False with errno.
+// Installs the filter for this process and its descendants, or returns false and sets errno. Call
+// it while the process has CAP_SYS_ADMIN.
 bool install_stock_filter();
 
 }  // namespace faultrig::live
