@@ -1,4 +1,4 @@
-// A command line as its words, for targets that are commands and for compose files.
+// Splits a command line into arguments, for targets that are commands and for compose files.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,8 @@
 
 namespace faultrig::live {
 
-// As a shell does, without variables: 'a b', "a b", a\ b. Nothing when a quote is open.
+// Splits as a shell does ('a b', "a b", a\ b), but expands no variables. Returns nothing if a quote
+// is not closed.
 inline std::optional<std::vector<std::string>> split_command(std::string_view text) {
   std::vector<std::string> words;
   bool is_within = false;

@@ -9,8 +9,9 @@
 
 namespace faultrig::live {
 
-// The folder is ours as long as the result is open. Nothing when it cannot be opened, or somebody
-// else has it for longer than `timeout`. A file system without locks keeps nobody out.
+// Locks the folder for as long as the returned descriptor is open. Returns nothing if the folder
+// cannot be opened or is still locked after `timeout`. On a file system without locks, it always
+// succeeds.
 std::optional<Descriptor> lock_folder(const std::filesystem::path& folder,
                                       std::chrono::milliseconds timeout = {});
 

@@ -1,4 +1,4 @@
-// On which addresses programs of a network namespace wait for connections, as the kernel tells.
+// Lists the listening and connected TCP sockets of a network namespace, from /proc.
 #pragma once
 
 #include <cstdint>
@@ -13,21 +13,22 @@
 namespace faultrig::live {
 
 struct ListeningSocket {
-  std::string ip;  // "0.0.0.0" for all, IPv6 included
+  std::string ip;  // "0.0.0.0" for the wildcard address, also that of IPv6
   std::uint16_t port = 0;
   friend bool operator==(const ListeningSocket&, const ListeningSocket&) = default;
 };
 
-// The sockets in the calling thread's namespace.
+// Returns the listening sockets in the calling thread's namespace.
 std::vector<ListeningSocket> listening_sockets();
-// From the text of /proc/net/tcp or tcp6; lines that are no sockets are left out.
+// Parses the text of /proc/net/tcp or tcp6, and skips lines that are not sockets.
 std::vector<ListeningSocket> read_listening(std::string_view table);
 
-// The remote ports of the calling thread's namespace's established TCP connections, by address.
+// Returns the remote ports of the established TCP connections in the calling thread's namespace, by
+// remote address.
 std::map<std::string, std::set<std::uint16_t>> connected_addresses();
 
-// Why a node that has these cannot be reached at `wanted`, and what to do, as a clause; empty when
-// it should be reached.
+// Explains why a node with these sockets cannot be reached at `wanted`, in a clause with a remedy.
+// Returns an empty string if it should be reachable.
 std::string words_for_listeners(const std::vector<ListeningSocket>& sockets,
                                 const NodeAddress& wanted);
 

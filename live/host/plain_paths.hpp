@@ -25,14 +25,15 @@ void own_path_aliases();
 
 // Both return a plain path unchanged, and throw EnvironmentError.
 //
-// For a path of the user's. The alias is a link in the nodes too, so `..` and the working directory
-// lead to the real parent folders.
+// Returns the alias of a user's path. It is a link in the nodes too, so `..` and the working
+// directory lead to the real parent folders.
 std::filesystem::path link_alias(const std::filesystem::path& path);
-// For a folder of ours. In a node the alias is a mount point, so that a server that resolves its
-// paths and passes them to a shell, as initdb does, does not find the real name.
+// Returns the alias of one of our folders. In a node it is a mount point, so that a server that
+// resolves its paths and passes them to a shell, as initdb does, does not find the real name.
 std::filesystem::path mount_alias(const std::filesystem::path& folder);
 
-// A folder called `name` that has these links, from a file name to its target.
+// Returns a temporary folder called `name` with these symbolic links, each a file name and its
+// target.
 std::filesystem::path folder_of_links(const std::string& name,
                                       const std::map<std::string, std::filesystem::path>& links);
 
@@ -50,7 +51,7 @@ class PlaceholderFiller {
   // All throw UsageError for an unknown placeholder.
   std::string text(const std::string& pattern) const;
   std::string argument(const std::string& pattern) const;
-  // As an argument, but a path with a colon gets its alias too, since the value may be a list.
+  // Like `argument`, but a path with a colon gets its alias too, since the value may be a list.
   std::string variable(const std::string& pattern) const;
   std::vector<std::string> command(const std::vector<std::string>& patterns) const;
 

@@ -1,4 +1,4 @@
-// Finds faultrig's own programs on this host, and runs ordinary child processes.
+// The programs that are built and installed beside faultrig, and what to do if one is missing.
 #pragma once
 
 #include <filesystem>
@@ -11,8 +11,6 @@
 
 namespace faultrig::live {
 
-// The programs that are built and installed beside faultrig, and what to do if one is missing.
-
 struct OwnProgram {
   std::string_view name;
   std::string_view needed_for;
@@ -21,7 +19,7 @@ struct OwnProgram {
 inline constexpr std::string_view own_programs_remedy =
     "run `./dev build` in faultrig's source folder, or install faultrig again";
 
-// Those that this build should have, but which are not in `folder`.
+// Returns the programs that this build should have, but which are not in `folder`.
 std::vector<OwnProgram> missing_own_programs(const std::filesystem::path& folder);
 
 // Throws EnvironmentError if a live run of this plan needs a program that is not in `folder`.
@@ -31,12 +29,14 @@ void require_own_programs(const RunPlan& plan, const TargetManifest& manifest,
 // The names by which faultrig_nodes runs the reference systems. They are links beside it, except in
 // a Python wheel, which cannot hold links and lists them in node_names.txt.
 std::vector<std::string> reference_node_names(const std::filesystem::path& folder);
-// `folder` itself, or for a wheel a temporary folder of links that has those names too.
+// Returns a folder in which those names exist: `folder` itself, or for a wheel a temporary folder
+// of links.
 std::filesystem::path with_reference_nodes(const std::filesystem::path& folder);
 
 // Runs an ordinary child process to its end, with Boost.Process. Nodes, helpers in namespaces and
 // the static programs start their children by hand, because they set up more than this can.
 
+// What to capture of a child's output.
 enum class ChildOutput {
   nothing,  // the child shares our standard streams
   output,   // its errors are discarded
@@ -48,7 +48,8 @@ struct ChildResult {
   std::string output;
 };
 
-// A program without a slash is looked up in PATH. Throws EnvironmentError if it cannot be started.
+// Runs a command and waits for its exit. A program without a slash is looked up in PATH. Throws
+// EnvironmentError if it cannot be started.
 ChildResult run_to_end(const std::vector<std::string>& command, ChildOutput capture);
 
 }  // namespace faultrig::live

@@ -1,5 +1,5 @@
-// A deadline for code that may not read a clock: when the time is up, whoever holds the token is
-// asked to stop. Costs a thread that sleeps.
+// A deadline for code that may not read a clock: when the time is up, a stop is requested through a
+// std::stop_token. Cost: one sleeping thread.
 #pragma once
 
 #include <chrono>
@@ -12,7 +12,7 @@ namespace faultrig {
 
 class TimeLimit {
  public:
-  // The time begins now. Once this is destroyed nobody is asked any more.
+  // Starts the timer. The destructor cancels it.
   explicit TimeLimit(std::chrono::nanoseconds time);
 
   std::stop_token token() const { return time_is_up_.get_token(); }
