@@ -23,6 +23,7 @@ struct AgentPodPlan {
   std::string image;
   Value pull_secrets;
 
+  // Returns the Kubernetes manifest of the agent pod for the Kubernetes node `host`.
   Value definition(const std::string& host, int number) const;
 };
 
@@ -35,8 +36,8 @@ class AgentPods {
   AgentPods(const AgentPods&) = delete;
   AgentPods& operator=(const AgentPods&) = delete;
 
-  // The agent pod on that Kubernetes node, which is started if none is running there. Thread-safe.
-  // Throws EnvironmentError.
+  // Returns the agent pod on that Kubernetes node, and starts one if none is running there.
+  // Thread-safe. Throws EnvironmentError.
   PodFacts on(const std::string& host, const std::function<bool()>& is_cancelled = nullptr);
   // Makes calls of `on` give up.
   void abandon() { is_abandoned_ = true; }
@@ -65,7 +66,8 @@ class AgentPods {
 std::vector<std::string> agent_invocation(const PodFacts& agent_pod,
                                           const std::vector<std::string>& arguments);
 
-// Deletes the agent pods of the runs below `runs` that are no longer running; a line for each.
+// Deletes the agent pods of the runs below `runs` that are no longer running, and returns a line
+// for each.
 std::vector<std::string> remove_left_agent_pods(const std::filesystem::path& runs);
 
 }  // namespace faultrig::live

@@ -14,20 +14,20 @@
 
 namespace faultrig::live {
 
-// Starts kubectl from inside the sandbox, in the network and with the identity that the user has.
+// A kubectl process that is started from inside the sandbox, but runs with the user's own network
+// and identity.
 //
 // A run needs the sandbox to give its clients a network namespace without root. So a launcher is
 // forked before, on first use, and receives commands and descriptors over a socket. It is in a
 // session of its own, since faults are healed through kubectl after Ctrl-C. It kills each process
 // when that process's handle closes, also after `kill -9` of faultrig.
-
 class LaunchedProcess {
  public:
   // The first one must be created outside the sandbox, while faultrig has one thread. Standard
   // error is collected. Throws EnvironmentError.
   LaunchedProcess(const std::vector<std::string>& command, Descriptor input, Descriptor output);
 
-  // The exit code; nothing if the process still runs after `timeout`.
+  // Returns the exit code, or nothing if the process is still running after `timeout`.
   std::optional<int> wait(std::chrono::milliseconds timeout);
   std::string errors() const;
 
@@ -36,7 +36,7 @@ class LaunchedProcess {
   std::optional<int> exit_code_;
 };
 
-// A file in memory, to stand in for a pipe that nobody has to fill or drain.
+// Creates a file in memory. Unlike a pipe, it does not have to be filled or drained concurrently.
 Descriptor memory_file(const std::string& content = "");
 std::string content_of_memory_file(const Descriptor& file);
 Descriptor duplicate_of(const Descriptor& descriptor);
@@ -53,8 +53,8 @@ struct Kubectl {
   // Parses the output of a command that must succeed, and checks its namespace. Throws the error of
   // `failure`.
   Value json(const std::vector<std::string>& arguments, const std::string& action) const;
-  // `action` is "cannot list the pods"; `errors` is what kubectl printed. Adds the remedy for the
-  // usual causes.
+  // Builds the exception for a failed command, with a remedy for the usual causes. `action` is a
+  // phrase like "cannot list the pods", and `errors` is what kubectl printed.
   EnvironmentError failure(const std::string& action, const std::string& errors) const;
 };
 
@@ -64,13 +64,14 @@ struct KubectlResult {
   std::string errors;  // one line, without kubectl's own log
 };
 
-// One command, which runs beside the caller. The destructor kills it.
+// One kubectl command that runs in the background. The destructor kills it.
 class KubectlCall {
  public:
   KubectlCall(const Kubectl& kubectl, const std::vector<std::string>& arguments,
               const std::string& input = "",
               std::chrono::seconds timeout = std::chrono::seconds(30));
-  // A call that exceeds its timeout has failed.
+  // Returns the result, or nothing if the command is still running after `wait`. A command that
+  // exceeds its timeout has failed.
   std::optional<KubectlResult> poll(std::chrono::milliseconds wait = {});
   KubectlResult finish();
 

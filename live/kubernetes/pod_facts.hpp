@@ -36,7 +36,7 @@ struct ContainerFacts {
 
 struct PodFacts {
   std::string name, uid;
-  std::string created;                // in UTC, so a later time is a greater text
+  std::string created;                // a UTC timestamp, so string order is time order
   std::string owner_kind, owner_uid;  // of its controller; empty if it has none
   std::string host, host_address;     // its Kubernetes node
   std::string address;                // IPv4; empty until it has one
@@ -57,7 +57,7 @@ struct PodEvent {
   bool is_deleted = false;
 };
 
-// It first reports every pod that exists.
+// Watches pods through the API server. Its first events report the pods that already exist.
 class PodWatch {
  public:
   // `query` is an encoded labelSelector or fieldSelector.

@@ -22,20 +22,22 @@
 
 namespace faultrig::live {
 
-// Decides which exits of a pod's containers the supervisor hears of, and when. It does no I/O.
+// Decides which exits of a pod's containers are reported to the supervisor, and when. It does no
+// I/O.
 //
 // kubelet restarts containers on its own, and the API reports an exit late or only as `lastState`.
 // The supervisor instead expects to see each exit while the log still ends with that process's
-// last words. So an exit is queued and shown for a moment, and the log of the container's next
+// final output. So an exit is queued and shown for a moment, and the log of the container's next
 // process is held back until then. Exits that faultrig or a liveness probe caused are not shown.
 
 class ContainerExits {
  public:
   using Moment = std::chrono::steady_clock::time_point;
 
-  // `is_initial`: the exits that this status mentions happened before the run.
+  // Queues the new exits in a pod's status. With `is_initial`, they count as having happened before
+  // the run.
   void observe(const PodFacts& pod, bool is_initial, Moment now);
-  // The pod is gone, and its successor counts restarts from zero.
+  // Call this when the pod is gone, since its successor counts restarts from zero.
   void forget_pod() { logs_.clear(); }
   // `groups` are the control groups of the processes that we killed. Until `release`, the
   // supervisor regards the node as down and does not look for exits.
@@ -44,7 +46,7 @@ class ContainerExits {
   bool is_held() const { return is_held_; }
   bool was_killed(const std::string& container_id) const;
 
-  // The exit to show at this moment, as "exit 2".
+  // Returns the exit to report at this moment, such as "exit 2", if there is one.
   std::optional<std::string> show(Moment now);
   bool has_pending() const { return !pending_.empty(); }
   // For each container, the last restart whose log may be read.
@@ -73,7 +75,7 @@ class PodNode {
  public:
   // Starts the agent without waiting for it. `agent_pods` must outlive this.
   PodNode(NodeName name, const PodFacts& pod, AgentPods& agent_pods, std::filesystem::path log);
-  void begin_end();
+  void begin_end();  // starts the agent's shutdown without waiting
 
   const NodeName& name() const { return name_; }
   const PodFacts& pod() const { return pod_; }
@@ -85,9 +87,10 @@ class PodNode {
   bool has_pending_exit() const { return exits_.has_pending(); }
   bool is_held_down() const { return exits_.is_held(); }
 
-  // A change of its pod, or the pod that replaces it.
+  // Applies a watch event about the node's pod, or about the pod that replaces it.
   void update(const PodEvent& event);
-  // To be called often. `view` has the links; the rest is filled in here.
+  // Starts an agent for a new pod, and sends the agent `view` if that has changed. Call it often.
+  // The caller fills in the view's links, and this function the rest.
   void tend(PodView view, const std::vector<std::string>& commands);
 
   void start() { exits_.release(std::chrono::steady_clock::now()); }
@@ -143,11 +146,13 @@ class PodActions {
   PodActions(Kubectl kubectl, const std::vector<std::unique_ptr<PodNode>>& nodes)
       : kubectl_(std::move(kubectl)), nodes_(nodes) {}
 
+  // Starts the action `name`, and returns an id for `result` and `cancel`.
   int begin(const std::string& name, PodNode& node);
   std::optional<ActionResult> result(int id) const;
-  // A pod that is being deleted stays deleted, but no further one is.
+  // Stops an action. A pod that is being deleted stays deleted, but no further one is.
   void cancel(int id);
-  // To be called often, each time after the agents have learned which nodes are away.
+  // Advances the running action. Call it often, each time after the agents have learned which nodes
+  // are away.
   void tend();
 
  private:

@@ -43,10 +43,9 @@ std::vector<KubernetesRight> check_rights(const KubernetesOptions& options);
 // Throws EnvironmentError that names the missing ones.
 void expect_rights(const std::vector<KubernetesRight>& rights, const Kubectl& kubectl);
 
-// `faultrig run --dry-run`: what a run on Kubernetes would touch and create, and the rights that it
-// needs. The API server checks the agent pod against its admission rules without storing it.
-
-// After printing, throws the EnvironmentError that a run would fail with.
+// Prints, for `faultrig run --dry-run`, what a run would touch and create and the rights that it
+// needs. The API server checks the agent pod against its admission rules without storing it. After
+// printing, throws the EnvironmentError that the run would fail with, if any.
 void print_dry_run(const KubernetesOptions& options, const PodSurvey& survey,
                    const AgentPodPlan& agents);
 
