@@ -1,7 +1,8 @@
-// Backend `local`: every node in its own network, PID, mount, UTS and IPC namespaces on this
-// machine, every client machine a network namespace, all joined by the user-space switch.
+// Backend `local`: every node runs on this host, in its own network, PID, mount, UTS and IPC
+// namespaces. Every client host is a network namespace, and the user-space switch connects them
+// all.
 //
-// Must be made inside run_in_sandbox.
+// The cluster must be created inside run_in_sandbox.
 #pragma once
 
 #include <memory>
@@ -14,12 +15,12 @@
 
 namespace faultrig::live {
 
-// What a plan says of this backend, in its table [local], and what its faults ask of it.
+// The plan's table [local], and the features that the plan's faults need.
 struct LocalOptions {
-  // Whether every node has been up for another length of time, drawn from the seed, so that
-  // comparing the monotonic clocks of two nodes fails here as it would between machines.
+  // Gives each node its own uptime, drawn from the seed, so that comparing the monotonic clocks of
+  // two nodes fails as it would between real hosts.
   bool boot_times = true;
-  // Whether waits until a time of the wall clock are ended by the node's clock too
+  // Makes waits for an absolute wall-clock time follow the node's clock too
   // (live/clock/trap_filter.hpp).
   bool trap_waits = false;
   bool has_clock_faults = false;
@@ -29,14 +30,14 @@ struct LocalOptions {
   bool confirms = true;
 };
 
-// As Cluster::cannot.
+// Returns why this backend does not support the capability, or an empty string if it does.
 std::string local_cannot(Capability capability);
 
 // Throws UsageError.
 LocalOptions local_options(const RunPlan& plan);
 
-// plan.nodes nodes n1..., and as many client machines c1.... `programs` is the folder that {bin}
-// stands for. Network and switch are up when this returns; no node runs yet.
+// Creates `plan.nodes` nodes n1, n2 ... and as many client hosts c1, c2 ... The network is up when
+// this returns, but no node is running yet. `programs` is the folder that {bin} stands for.
 std::unique_ptr<LiveCluster> make_local_cluster(const LocalOptions& options, const RunPlan& plan,
                                                 const TargetManifest& manifest,
                                                 const RunFolder& folder,
