@@ -1,11 +1,10 @@
-// Files on their way into a machine and out of it: an archive in cpio's "newc" format, which is
-// what a Linux kernel unpacks as its first file system. No rights are needed to write one, whoever
-// owns the files. The static guest program writes such archives, and the digests of stored images
-// depend on the exact bytes, so this writer does not use libarchive. harness/archives.hpp reads
-// them.
+// Writes the archives that carry files into and out of a VM, in cpio's "newc" format, which Linux
+// unpacks as its initial file system. Writing one needs no privileges, whoever owns the files. The
+// static guest program writes such archives, and the digests of stored images depend on the exact
+// bytes, so this writer does not use libarchive. harness/archives.hpp reads them.
 //
 // Source: cpio(5); Documentation/driver-api/early-userspace/buffer-format.rst of the kernel.
-// Cost: one pass; a file is never held whole, unless it is text.
+// Cost: one pass; files on disk are streamed.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +17,7 @@ namespace faultrig::live {
 
 struct ArchiveEntry {
   std::string path;        // relative: "usr/bin/sh"
-  std::uint32_t mode = 0;  // with its kind: S_IFREG | 0644
+  std::uint32_t mode = 0;  // includes the file type: S_IFREG | 0644
   std::uint32_t time = 0;  // last change, seconds since 1970
 };
 
@@ -27,15 +26,15 @@ class ArchiveWriter {
   using Sink = std::function<void(std::string_view)>;
   explicit ArchiveWriter(Sink sink) : sink_(std::move(sink)) {}
 
-  // `content` is a file's text or where a link points to.
+  // Adds an entry. `content` is a file's content or a link's target.
   void add(const ArchiveEntry& entry, std::string_view content = {});
-  // The content of `source`, which may grow or shrink meanwhile: the archive stays whole. Throws
-  // EnvironmentError when it cannot be read.
+  // Adds an entry with the content of `source`. The archive stays well-formed even if that file
+  // grows or shrinks meanwhile. Throws EnvironmentError if it cannot be read.
   void add_file(const ArchiveEntry& entry, const std::filesystem::path& source);
-  // The file, folder or link `source` under that name. Anything else is left out.
+  // Adds the file, folder or link `source` under `name`. Other file types are skipped.
   void add_as(const std::string& name, const std::filesystem::path& source);
-  // Folders, files and links below `folder`, in order of their names; what is neither (sockets,
-  // pipes) is left out.
+  // Adds the folders, files and links below `folder`, sorted by name. Other types, such as sockets
+  // and pipes, are skipped.
   void add_tree(const std::filesystem::path& folder);
   void finish();
 
@@ -49,7 +48,7 @@ class ArchiveWriter {
   std::uint32_t number_ = 1;
 };
 
-// Writes to a new file. Both this and the sink throw EnvironmentError.
+// Returns a sink that writes to a new file. Both this function and the sink throw EnvironmentError.
 ArchiveWriter::Sink file_sink(const std::filesystem::path& file);
 
 }  // namespace faultrig::live

@@ -1,13 +1,14 @@
-// One process of QEMU that emulates a machine of counted instructions: its time is the number of
-// instructions that its only processor has run, or the next timer when there is nothing to run. It
-// has no disk, no network card and no clock of the outside, so nothing comes in that could differ.
+// Runs and controls the QEMU process of one deterministic VM. The VM's time is the number of
+// instructions that its single CPU has executed, and jumps to the next timer when it is idle. It
+// has no disk, network card or host clock, so no input can differ between runs.
 //
-// Idea: QEMU starts in a folder of its own, in which kernel, image, request and results lie under
-// fixed names, so that its command line is the same words for every run.
+// Idea: QEMU starts in its own folder, in which the kernel, image, request and results have fixed
+// names. So its command line is identical for every run.
 //
-// What has to be as it is: `ioeventfd=off`, since the console would else be served by another
-// thread at a moment of this machine's choosing; no high-precision timer and no random numbers of
-// the processor; and gate.cpp, preloaded. Source: docs/system/replay.rst and qemu(1), -icount.
+// Determinism also requires `ioeventfd=off`, since another thread would otherwise serve the console
+// whenever the host schedules it; no high-precision timer; no random numbers from the CPU; and
+// gate.cpp, preloaded.
+// Source: QEMU's docs/system/replay.rst, and -icount in qemu(1).
 #pragma once
 
 #include <sys/types.h>
@@ -23,27 +24,26 @@
 
 namespace faultrig::live {
 
-// QEMU's monitor: commands, answers and events, a line of JSON each.
-//
-// Source: docs/interop/qmp-spec.txt of QEMU.
-
+// A client of QEMU's monitor protocol, in which each command, response and event is a line of JSON.
+// Source: QEMU's docs/interop/qmp-spec.txt.
 class Qmp {
  public:
   // `socket` is connected to the monitor. Waits for its greeting.
   explicit Qmp(Descriptor socket);
 
-  // The answer. Throws EnvironmentError when QEMU refuses, is gone, or says nothing for a minute.
+  // Runs a command and returns its result. Throws EnvironmentError if QEMU rejects it, has exited,
+  // or does not respond for a minute.
   Value ask(const std::string& command, const Value& arguments = Value(Value::Map{}));
-  // QEMU knows the open file by that name from then on.
+  // Passes an open file to QEMU, so that later commands can refer to it by `name`.
   void give(const std::string& name, const Descriptor& file);
-  // Waits until that has happened, and what QEMU says of it; nil when `longest` passed first or
-  // QEMU ended.
+  // Waits for an event and returns what QEMU reports about it. Returns nil if `longest` passes
+  // first or QEMU exits.
   Value await(const std::string& event, std::chrono::milliseconds longest);
 
  private:
   void send(const std::string& command, const Value& arguments, int file);
   Value answer_to(const std::string& command);
-  // The next line; nil when there is none in time, or QEMU is gone.
+  // Returns the next message, or nil on timeout or if QEMU has exited.
   Value read(std::chrono::milliseconds longest);
 
   Descriptor socket_;
@@ -53,7 +53,7 @@ class Qmp {
 
 inline constexpr const char* emulator_program = "qemu-system-x86_64";
 
-// Names in an emulator's folder, files or links to them.
+// The names of the files, or links to files, in an emulator's folder.
 namespace emulator_files {
 inline constexpr const char *kernel = "kernel", *image = "image", *request = "request",
                             *memory = "memory", *state = "state", *console = "console.txt",
@@ -61,41 +61,42 @@ inline constexpr const char *kernel = "kernel", *image = "image", *request = "re
                             *log = "qemu.log";
 }
 
-// Links to changes of `memory` (memory_changes.hpp) are applied to it at the start, and removed.
+// How a VM starts. Links in its folder to memory deltas (memory_changes.hpp) are applied to
+// `memory` at the start, and then removed.
 enum class EmulatorStart {
-  power_on,           // `memory` is made, and holds what the machine's memory does
-  from_state,         // goes on from `memory`, which is left as it is, and `state`
-  from_state_to_keep  // the same, but `memory` holds what becomes of it
+  power_on,           // boots, with a new file `memory` as its RAM
+  from_state,         // resumes from `memory` and `state`, without changing `memory`
+  from_state_to_keep  // resumes and writes to `memory`, so that it can be saved again
 };
 
-// The first line of what the program says of its version; it is asked once. Throws
-// EnvironmentError where there is none.
+// Returns the first line of QEMU's version output, which is cached. Throws EnvironmentError if QEMU
+// is missing.
 std::string emulator_version();
 
 std::vector<std::string> emulator_command(EmulatorStart start, int memory_mb);
 
 class Emulator {
  public:
-  // `gate` is the library of gate.cpp. It ends when this process does. Throws EnvironmentError with
-  // what QEMU says.
+  // Starts QEMU, which dies with this process. `gate` is the library built from gate.cpp. Throws
+  // EnvironmentError with QEMU's output.
   Emulator(EmulatorStart start, int memory_mb, const std::filesystem::path& folder,
            const std::filesystem::path& gate);
-  // Kills it if it still runs.
+  // Kills QEMU if it is still running.
   ~Emulator();
   Emulator(const Emulator&) = delete;
   Emulator& operator=(const Emulator&) = delete;
 
-  // Waits until the machine stops itself for a snapshot, no longer than `longest`.
+  // Waits until the VM pauses itself for a snapshot. Returns false if it has not within `longest`.
   bool has_stopped(std::chrono::milliseconds longest);
-  // Then: writes `state`, and ends.
+  // Writes the paused VM's `state` file and quits QEMU.
   void save();
-  // True when it has ended; waits for that no longer than `longest`.
+  // Waits until QEMU exits. Returns false if it has not within `longest`.
   bool has_ended(std::chrono::milliseconds longest);
 
  private:
   void end();
-  void go_on();  // from its state
-  // From `state` or to it; `what` for when that fails.
+  void go_on();  // resumes from the saved state
+  // Loads or saves `state`. `what` names the step in an error message.
   void migrate(const char* command, const Descriptor& state, const char* what);
 
   std::filesystem::path folder_;

@@ -31,9 +31,8 @@ class PortRights {
   PortRights& operator=(const PortRights&) = delete;
 };
 
-// --- QEMU's device for files, read by its ports: a driver would remember what was there before the
-// snapshot. Source: docs/specs/fw_cfg.txt of QEMU. ---
-
+// The I/O ports of QEMU's fw_cfg device. We read it directly, because a driver would cache what was
+// there before the snapshot. Source: QEMU's docs/specs/fw_cfg.txt.
 constexpr int selector_port = 0x510, data_port = 0x511;
 constexpr std::uint16_t directory_item = 0x19;
 

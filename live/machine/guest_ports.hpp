@@ -1,20 +1,21 @@
-// What runs inside a machine speaks with its emulator by the ports of two devices: it asks to be
-// stopped, so that the machine can be kept, and reads what it is to do (guest_wire.hpp).
+// The guest's side of talking to QEMU, through the I/O ports of two devices: it asks to be paused
+// for a snapshot, and reads its request (guest_wire.hpp).
 //
-// All of it needs the right to use ports, which root has there. Throws EnvironmentError without.
+// The functions need access to I/O ports, which root has in the guest, and throw EnvironmentError
+// without it.
 #pragma once
 
 #include <string>
 
 namespace faultrig::live {
 
-// A machine that starts from one that was kept here goes on with the next instruction.
+// Pauses the VM for a snapshot. It returns in each VM that is resumed from that snapshot.
 void stop_for_snapshot();
 
-// As it is now: another one after each stop.
+// Returns the current request, which is a new one after each snapshot.
 std::string read_request();
 
-// The kernel's random numbers are those of the seed from here on, and of nothing else.
+// Reseeds the guest's kernel, so that its random numbers from now on depend only on `seed`.
 void seed_kernel(const std::string& seed);
 
 }  // namespace faultrig::live

@@ -1,4 +1,10 @@
-// What a VM needs from this host: a kernel, and the files of its programs.
+// Collects the files of this host that a program needs in order to run in a VM.
+//
+// A program from a Debian package brings that package and its dependencies, without their
+// documentation, since an interpreter is useless without its modules. Any other program brings the
+// shared libraries that the loader finds for it, and a script brings its interpreter.
+//
+// Cost: 0.3 s for the first query, mostly in dpkg.
 #pragma once
 
 #include <filesystem>
@@ -10,52 +16,45 @@
 
 namespace faultrig::live {
 
-// Which files of this machine a program needs when it is taken elsewhere.
-//
-// A program that Debian's package manager knows takes along its package and the packages that it
-// depends on, without their documentation: an interpreter is nothing without its modules. Any other
-// program takes the shared libraries that the loader finds for it, and a script its interpreter.
-//
-// Cost: 0.3 s for the first question, most of it dpkg's.
-
-// What a program says on its standard output. `command[0]` is looked for along PATH. Throws
-// EnvironmentError when there is none; its exit code is not looked at.
+// Runs a command and returns its standard output, ignoring its exit code. The program is looked up
+// in PATH. Throws EnvironmentError if it is missing.
 std::string said_by(const std::vector<std::string>& command);
 
-// Whether it is a file of a package that nobody reads where the package only runs.
+// Returns whether a package's file is only documentation, and so not needed at run time.
 bool is_documentation(std::string_view path);
 
 class HostFiles {
  public:
-  // Throws EnvironmentError where there is no dpkg.
+  // Throws EnvironmentError if dpkg is missing.
   HostFiles();
 
-  // With all that they depend on; those that are not installed are passed over.
+  // Adds these packages and their dependencies. Packages that are not installed are skipped.
   void need_packages(const std::vector<std::string>& names);
-  // What they need beside themselves.
+  // Adds what these programs need in order to run.
   void need_programs(const std::vector<std::filesystem::path>& files);
-  // The shared libraries alone, of programs below `root` that bring some of their own.
+  // Adds only the shared libraries that these programs need. The programs are below `root`, and
+  // bring some libraries of their own.
   void need_libraries(const std::vector<std::filesystem::path>& files,
                       const std::filesystem::path& root = "");
-  // These shared libraries, and those that they need.
+  // Adds these shared libraries and those that they need.
   void need_loaded_libraries(const std::vector<std::filesystem::path>& libraries);
 
-  // Absolute paths of all that was needed so far; links and folders among them.
+  // Returns the absolute paths of everything added so far, including links and folders.
   const std::set<std::filesystem::path>& files() const { return files_; }
-  // Those of them that the dynamic loader loads.
+  // Returns those of the files that the dynamic loader loads.
   const std::set<std::filesystem::path>& libraries() const { return libraries_; }
 
  private:
   void need_package(const std::string& name);
 
-  std::map<std::string, std::vector<std::string>> dependencies_;  // of installed packages
-  std::map<std::string, std::string> providers_;                  // of names that are no packages
+  std::map<std::string, std::vector<std::string>> dependencies_;  // by installed package
+  std::map<std::string, std::string> providers_;                  // by virtual package
   std::set<std::string> packages_;
   std::set<std::filesystem::path> files_, libraries_;
 };
 
-// The kernel of a machine: Debian's for virtual machines, unpacked into the cache and never
-// installed. Once there is one it stays, so that a run repeats after Debian has a newer one.
+// The kernel of a VM: Debian's cloud kernel, which is unpacked into the cache and never installed.
+// A cached kernel is kept, so that runs stay reproducible when Debian releases a newer one.
 
 struct MachineKernel {
   std::string package;            // "linux-image-6.1.0-59-cloud-amd64"
@@ -63,7 +62,8 @@ struct MachineKernel {
   std::filesystem::path modules;  // [usr/]lib/modules/VERSION
 };
 
-// Below `packages`, the newest by its name, or the one named. Empty `package`: there is none.
+// Returns the kernel `name` below `packages`, or by default the one whose name shows it to be the
+// newest. The result's `package` is empty if there is none.
 MachineKernel find_kernel(const std::filesystem::path& packages, const std::string& name = "");
 
 struct KernelModule {

@@ -1,9 +1,9 @@
 // The initial file system of a VM: everything that runs in it, as one archive that the kernel
-// unpacks into memory. It is named by its content, so equal images are one file, and no rights are
-// needed to make it.
+// unpacks into memory. It is named by its content, so equal images share one file. Building it
+// needs no privileges.
 //
-// Programs of Debian keep their place and their times; faultrig and the packages of targets lie
-// where guest_wire.hpp says, whatever their place outside, so that no run shows it.
+// Debian's programs keep their paths and timestamps. faultrig and the target's packages go to the
+// fixed paths in guest_wire.hpp, so that their paths on the host never appear in a run.
 //
 // Cost: a second for 100 MB. While nothing has changed, the image is only read to check its digest.
 #pragma once
@@ -17,12 +17,13 @@
 
 namespace faultrig::live {
 
+// What goes into an image.
 struct ImageParts {
   MachineKernel kernel;
-  std::filesystem::path programs;  // the folder of faultrig's own
+  std::filesystem::path programs;  // the folder of faultrig's own programs
   std::filesystem::path targets;   // manifests and plans
-  std::filesystem::path packages;  // unpacked, of the target; may be empty
-  // Programs and other files that the target's commands name, and the folders that go along whole.
+  std::filesystem::path packages;  // the target's unpacked packages; may be empty
+  // The programs and other files that the target's commands name, and folders to include entirely.
   std::vector<std::filesystem::path> files;
   std::vector<std::filesystem::path> folders;
 };
@@ -33,22 +34,22 @@ struct MachineImage {
   std::uint64_t bytes = 0;
 };
 
-// What goes along of a folder: all but the runs in it, .git and __pycache__. These change while the
-// programs stay, and every other image has to boot.
+// Lists the files of a folder that go into an image: all except run folders, .git and __pycache__.
+// These change while the programs stay the same, and each new image costs a boot.
 std::vector<std::filesystem::path> files_below(const std::filesystem::path& folder);
 
-// Where an image of that digest lies when it is there.
+// Returns the path in the cache for the image with this digest, which need not exist.
 std::filesystem::path image_file(const std::filesystem::path& cache, const std::string& digest);
 
-// Where a kernel lies that came from elsewhere, with a run that needs it.
+// Returns the path in the cache for a kernel that was imported with a run from another host.
 std::filesystem::path kernel_file(const std::filesystem::path& cache, const std::string& digest);
 
 // Whether the cached file exists and has that SHA-256 digest. A damaged one is removed, with a note
 // on standard error.
 bool is_intact(const std::filesystem::path& file, const std::string& digest);
 
-// Made below `cache` unless it is there and intact. Throws EnvironmentError: no room, or a part
-// that is missing.
+// Builds the image below `cache`, unless an intact copy is there. Throws EnvironmentError if the
+// disk is full or a part is missing.
 MachineImage make_image(const ImageParts& parts, const std::filesystem::path& cache);
 
 }  // namespace faultrig::live

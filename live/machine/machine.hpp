@@ -1,10 +1,10 @@
 // Runs a command in a deterministic VM: the same image, requests and emulator give the same
-// results, byte for byte, however busy this machine is.
+// results, byte for byte, however busy the host is.
 //
-// A machine can be kept where it stops itself, and gone on with in as many ways as one likes: each
-// in a second, and with its past for nothing. So a machine boots once for each image, and a cluster
-// starts once for all runs that begin with a healthy one. What is kept is a shortcut: it is made
-// again, bit for bit, when it is gone or damaged.
+// When a VM pauses itself, it can be saved as a snapshot. Any number of branches can resume from
+// there, each in a second and without repeating the past. So a VM boots once per image, and a
+// cluster starts once for all runs that begin with a healthy one. Snapshots are only a cache: a
+// missing or damaged one is recreated bit for bit.
 #pragma once
 
 #include <chrono>
@@ -24,14 +24,15 @@ struct MachineParts {
   MachineKernel kernel;
   MachineImage image;
   int memory_mb = 1024;
-  std::filesystem::path gate;
-  std::filesystem::path cache;
+  std::filesystem::path gate;   // the library that is preloaded into QEMU (gate.cpp)
+  std::filesystem::path cache;  // the folder for images and snapshots
 };
 
-// When the machine stops to be kept: the run's own time after its first answer.
+// When a VM pauses for a snapshot, in the run's own time since its first response; max() means
+// never.
 using MachineMoment = std::chrono::nanoseconds;
 
-// What is to run there; see guest_wire.hpp.
+// What a freshly booted VM should run. guest_wire.hpp describes the fields.
 struct MachineRequest {
   std::uint64_t seed = 0;
   std::map<std::string, std::string> files;
@@ -39,11 +40,11 @@ struct MachineRequest {
   std::map<std::string, std::string> environment;
   std::string results;
   bool preempts = false;
-  std::chrono::seconds limit{3'600};  // of its own time
+  std::chrono::seconds limit{3'600};  // in guest time
   MachineMoment moment = MachineMoment::max();
 };
 
-// What a run goes on with that was kept.
+// How a run continues after it is resumed from a snapshot.
 struct MachineBranch {
   std::uint64_t seed = 0;
   std::string plan;
@@ -51,45 +52,48 @@ struct MachineBranch {
   MachineMoment moment = MachineMoment::max();
 };
 
-// A request and the futures after it, each from the moment that the one before names: what decides
-// a run. Texts, so that a run can be stored and repeated whoever wrote them.
+// Everything that determines a run: a request followed by branches, each of which starts at the
+// snapshot time of the entry before it. The entries are kept serialized, so that a stored run can
+// be reproduced whichever program wrote them.
 using RequestLog = std::vector<std::string>;
 std::string text_of(const MachineRequest& request);
 std::string text_of(const MachineBranch& future);
-// What the run of that course does up to `moment`: the past of whatever begins there.
+// Truncates the log so that it ends with a snapshot at `moment`, from which new branches can start.
 RequestLog request_log_until(RequestLog course, MachineMoment moment);
 
 struct MachineWatch {
-  std::function<void(std::string_view)> output, errors;  // what the command prints, as it comes
-  std::function<std::string()> should_stop;              // "" to go on
+  // receive the command's output as it arrives
+  std::function<void(std::string_view)> output, errors;
+  std::function<std::string()> should_stop;  // returns a reason to abort, or "" to continue
 };
 
 struct MachineEnd {
-  int exit_code = -1;   // of the command; -1: the machine did not come to its end
-  std::string why;      // it did not
-  std::string console;  // what its kernel said
+  int exit_code = -1;   // the command's; -1 if the VM did not finish
+  std::string why;      // why the VM did not finish
+  std::string console;  // the output of the guest's kernel
 };
 
-// What a run depends on, by name and digest: the same words here and there mean the same results.
+// Returns the names and digests of what a run depends on. Two hosts with equal maps get the same
+// results.
 std::map<std::string, std::string> ingredients(const MachineParts& parts);
 
-// The folder of the machine at the moment to which the course leads; of an empty one: once it has
-// booted. Made unless it is there, by one thread of one process for all. Throws EnvironmentError
-// when it does not come so far, or `should_stop` says why not to wait.
+// Returns the folder of the snapshot at the end of the log `course`, or right after boot if the log
+// is empty. A missing snapshot is created by one thread of one process while the others wait.
+// Throws EnvironmentError if the VM does not get that far or `should_stop` returns a reason.
 std::filesystem::path kept_machine(const MachineParts& parts, const RequestLog& course,
                                    const std::function<std::string()>& should_stop = {});
 
-// The results come to `folder`, which exists; what had come when the machine was stopped, too.
+// Runs the log `course` to its end, and unpacks the results into the existing `folder`. If the VM
+// is aborted, the results that have arrived are kept.
 MachineEnd run_machine(const MachineParts& parts, const RequestLog& course,
                        const std::filesystem::path& folder, const MachineWatch& watch);
 
-// Detects damage to a saved VM in the cache, on which QEMU would fail or hang. A seal lists the
-// size and modification time of the snapshot's files. Digests would cost a second for every run,
-// since the memory has hundreds of megabytes. Cost: one stat for each file.
-
-// Called when the snapshot is complete. Throws EnvironmentError.
+// Records the size and modification time of a complete snapshot's files, to detect later damage on
+// which QEMU would fail or hang. Digests would cost a second for every run, since the memory has
+// hundreds of megabytes; this costs one stat for each file. Throws EnvironmentError.
 void seal_snapshot(const std::filesystem::path& folder);
-// False if the folder or its seal is missing, or if a file has changed or gone since it was sealed.
+// Returns false if the folder or its seal is missing, or if a file has changed or gone since it was
+// sealed.
 bool is_sealed_snapshot(const std::filesystem::path& folder);
 
 }  // namespace faultrig::live

@@ -1,5 +1,5 @@
-// Backend `machine`: the whole of `faultrig run` in one deterministic VM. Outside it has no
-// cluster; inside it is backend `local`, so plans mean there what they mean here.
+// Backend `machine`: runs all of `faultrig run` in one deterministic VM. There is no cluster on the
+// host. The guest uses backend `local`, so a plan means the same on both backends.
 #pragma once
 
 #include <chrono>
@@ -14,17 +14,17 @@
 
 namespace faultrig::live {
 
-// The memory of a machine with a small image.
+// The memory of a VM with a small image.
 inline constexpr int default_machine_mb = 1024;
 
-// What a plan says in its table [machine].
+// The plan's table [machine].
 struct MachineOptions {
-  int memory_mb = 0;  // 0: by the size of the image
-  // This computer's time after which a run is given up. 0: it follows from the length of the run.
+  int memory_mb = 0;  // if 0, it is derived from the size of the image
+  // The real time after which a run is aborted. If 0, it is derived from the length of the run.
   std::chrono::seconds budget{};
-  // From a cluster that has answered already, which is the same for all seeds.
+  // Starts from a snapshot, shared by all seeds, of a cluster that has already responded.
   bool starts_healthy = false;
-  // Programs are held up at moments that the seed decides, so that rare orders of threads come up.
+  // Preempts threads at points that the seed determines, to produce rare interleavings.
   bool preempts = false;
   // The seed from branch_ms on, for a run that equals another one up to there.
   std::uint64_t branch_seed = 0;
@@ -33,25 +33,27 @@ struct MachineOptions {
 // Throws UsageError.
 MachineOptions machine_options(const RunPlan& plan);
 
+// Returns why this backend does not support the capability, or an empty string if it does.
 std::string machine_cannot(Capability capability);
 
-// QEMU, the gate, and what the kernel comes from.
+// Checks that this host has QEMU, the gate library and a source for the kernel.
 std::vector<Probe> probe_machine_backend(const std::filesystem::path& programs);
 
-// Throws EnvironmentError, with what to do, where a machine could not start: no QEMU or one of
-// another kind, too little memory or too little room below `cache`.
+// Throws EnvironmentError with a remedy if that many VMs could not start: QEMU is missing or
+// unsuitable, or there is too little memory or too little disk space below `cache`.
 void expect_room_for_machine(int memory_mb, int machines, const std::filesystem::path& cache);
 
-// A sentence for a QEMU that may do but was never tried; empty for the usual one.
+// Returns a warning if the installed QEMU may work but is untested, and otherwise an empty string.
 std::string doubt_about_emulator();
 
-// One a core, and no more than there is memory for.
+// Returns how many VMs to run in parallel: one per core, as far as memory allows.
 unsigned machines_at_once(int memory_mb);
 
-// Where this process runs inside a machine: the command that repeats the run from outside.
+// Returns the command that reproduces this run from the host, or nothing if this process is not in
+// a VM.
 std::optional<std::string> repeated_from_outside();
 
-// The library that QEMU is started with.
+// Returns the path of the library that is preloaded into QEMU.
 std::filesystem::path gate_library(const std::filesystem::path& programs);
 
 }  // namespace faultrig::live

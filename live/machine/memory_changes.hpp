@@ -1,8 +1,8 @@
-// What a machine's memory has become since it was kept last, as a file: the pieces that differ.
+// Delta files, which hold the parts of a VM's memory that have changed since its previous snapshot.
 //
-// A file is a row of pieces. Each has a `ChangedPiece` and then its bytes, unless they are all
-// zero. The files never leave the computer that wrote them. Reading is in this header and throws
-// nothing, since gate.cpp does it inside QEMU.
+// A file is a sequence of `ChangedPiece` headers, each followed by its bytes unless they are all
+// zero. The files never leave the host that wrote them. The reader is in this header and never
+// throws, since gate.cpp runs it inside QEMU.
 //
 // Cost: writing compares all of the memory, a tenth of a second for 1 GB; reading touches what has
 // changed.
@@ -22,7 +22,7 @@
 
 namespace faultrig::live {
 
-// Beside the file of a memory, numbered from 1 in the order in which they came.
+// The prefix of the delta files beside a memory file. They are numbered from 1, oldest first.
 inline constexpr const char* changes_name = "changes.";
 
 struct ChangedPiece {
@@ -31,7 +31,8 @@ struct ChangedPiece {
   std::uint32_t is_zero = 0;
 };
 
-// False when `changes` is damaged or of a larger memory; nothing outside of `memory` is touched.
+// Applies a delta to `memory`, and never writes outside it. Returns false if the delta is damaged
+// or was made for a larger memory.
 inline bool apply_changes(std::span<const char> changes, std::span<char> memory) {
   while (!changes.empty()) {
     ChangedPiece piece;
@@ -50,7 +51,7 @@ inline bool apply_changes(std::span<const char> changes, std::span<char> memory)
   return true;
 }
 
-// The same of a file; false as well when it cannot be read.
+// Like apply_changes, for a delta in a file. Also returns false if the file cannot be read.
 inline bool apply_changes_in(const char* file, std::span<char> memory) {
   const int input = ::open(file, O_RDONLY | O_CLOEXEC);
   if (input < 0) return false;
@@ -65,8 +66,8 @@ inline bool apply_changes_in(const char* file, std::span<char> memory) {
   return is_whole;
 }
 
-// Writes to `changes` how the memory in `now` differs from that in `first` after all of `earlier`.
-// Both are of one size, in whole pages. Throws EnvironmentError.
+// Writes to `changes` the delta between the memory file `first`, with the `earlier` deltas applied,
+// and the memory file `now`. Both must have the same size, in whole pages. Throws EnvironmentError.
 void write_changes(const std::filesystem::path& first,
                    const std::vector<std::filesystem::path>& earlier,
                    const std::filesystem::path& now, const std::filesystem::path& changes);

@@ -1,4 +1,4 @@
-// SHA-256, by which images, kernels and results are named: `sha256sum` says the same of the files.
+// SHA-256 digests, as `sha256sum` prints them. Images, kernels and results are named by them.
 //
 // OpenSSL computes it. Cost: one to three milliseconds a megabyte.
 #pragma once
@@ -16,7 +16,7 @@ class Sha256 {
  public:
   Sha256();
   void add(std::string_view bytes);
-  // 64 hexadecimal digits of all that was added. Ends this object's use.
+  // Returns the digest as 64 hexadecimal digits. The object must not be used afterwards.
   std::string digest();
 
  private:

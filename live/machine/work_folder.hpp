@@ -1,4 +1,4 @@
-// A temporary folder, which the destructor removes unless it is kept.
+// File handling for the VM cache: temporary folders, sparse copies and eviction.
 #pragma once
 
 #include <cstddef>
@@ -9,16 +9,17 @@
 
 namespace faultrig::live {
 
+// A temporary folder, which the destructor removes unless `keep_as` was called.
 class WorkFolder {
  public:
-  // In `parent`, which is made when missing. Throws EnvironmentError.
+  // Creates the folder in `parent`, which is created if it is missing. Throws EnvironmentError.
   explicit WorkFolder(const std::filesystem::path& parent);
   ~WorkFolder();
   WorkFolder(const WorkFolder&) = delete;
   WorkFolder& operator=(const WorkFolder&) = delete;
 
   const std::filesystem::path& path() const { return path_; }
-  // Gives it this name, on the same file system; what had it before is removed.
+  // Renames the folder to `place` on the same file system, replacing whatever is there.
   void keep_as(const std::filesystem::path& place);
 
  private:
@@ -29,11 +30,11 @@ class WorkFolder {
 // Removes the work folders in `parent` whose processes were killed.
 void remove_abandoned_work(const std::filesystem::path& parent);
 
-// What is empty in `from` takes no room in `to` either. Throws EnvironmentError.
+// Copies a sparse file and keeps it sparse. Throws EnvironmentError.
 void copy_with_holes(const std::filesystem::path& from, const std::filesystem::path& to);
 
-// Notes that `path` is used, and removes what ends in `ending` beside it but for the `count` that
-// were used last.
+// Marks `path` as just used. Among the entries of its folder with the extension `ending`, removes
+// all but the `count` most recently used.
 void keep_last_used(const std::filesystem::path& path, const std::string& ending,
                     std::size_t count);
 
