@@ -11,7 +11,6 @@ namespace faultrig::live {
 
 // Counts how often each node is stopped or started, so that a client can tell whether that happened
 // during one of its requests.
-
 class CountedRestarts final : public ForwardingCluster {
  public:
   using ForwardingCluster::ForwardingCluster;
@@ -38,7 +37,6 @@ class CountedRestarts final : public ForwardingCluster {
 
 // The cluster of a manifest with `ready.tcp = false`, whose nodes need not listen. A refused
 // connection shows that the link works, so it does not count as broken, before or after the faults.
-
 class OptionalListeners final : public ForwardingCluster {
  public:
   using ForwardingCluster::ForwardingCluster;

@@ -1,5 +1,5 @@
-// Keeps a node that prints without end from filling the disk: of a log that has grown too large the
-// start stays, and what is written from then on.
+// Opens a node's log, and keeps it from filling the disk. A log that grows too large is truncated
+// to its beginning, and later output is appended to that.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,14 @@ Descriptor open_log(const std::filesystem::path& log);
 
 class LogLimit {
  public:
-  // Sizes in bytes; whoever writes `file` appends to it.
+  // Sizes are in bytes. All writers must have opened `file` for appending.
   explicit LogLimit(std::filesystem::path file, std::uintmax_t limit = std::uintmax_t{512} << 20,
                     std::uintmax_t kept = std::uintmax_t{1} << 20)
       : file_(std::move(file)), limit_(limit), kept_(kept) {}
 
-  // Call from time to time.
+  // Truncates the log to `kept` bytes if it exceeds `limit`. Call it periodically.
   void look();
-  // How much is gone; 0: nothing.
+  // Returns the number of bytes discarded so far.
   std::uintmax_t cut() const { return cut_; }
 
  private:

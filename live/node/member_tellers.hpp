@@ -1,5 +1,6 @@
-// The programs that tell a system of nodes that join or leave it, as the clusters of live runs
-// start them beside those of the nodes (live/node/member_order.hpp).
+// Plans the programs that announce a membership change to the tested system, here called tellers,
+// and reads their results. A live cluster runs them beside the nodes' own programs
+// (live/node/member_order.hpp).
 #pragma once
 
 #include <filesystem>
@@ -15,20 +16,21 @@
 
 namespace faultrig::live {
 
-// Whether the faults of the plan may need them.
+// Returns whether the plan's faults may add or remove members.
 bool may_change_members(const RunPlan& plan, const TargetManifest& manifest);
 
-// "n3-members".
+// Returns the name of the node's teller: "n3-members".
 std::string teller_of(const NodeName& node);
 
-// By node and change; empty where no fault needs them. As node_programs.
 using MemberPrograms = std::map<std::pair<NodeName, MemberChange>, NodeProgram>;
+// Returns the teller for each node and kind of change, or none if no fault changes the membership.
+// Throws as node_programs does.
 MemberPrograms plan_tellers(const RunPlan& plan, const TargetManifest& manifest,
                             const std::vector<NodePlace>& places,
                             const std::filesystem::path& programs);
 
-// The last line of what it wrote, once it has ended well; nothing while it runs. Throws
-// EnvironmentError when it ended otherwise.
+// Returns the teller's last line of output once it has succeeded, or nothing while it runs. Throws
+// EnvironmentError if it has failed.
 std::optional<std::string> answer_of(const NodeStatus& teller, const NodeName& node,
                                      const std::vector<std::string>& last_lines);
 

@@ -1,11 +1,11 @@
-// What happens on a node around its programs: files that are written and a command that runs once,
-// before the first start; several programs, each of them watched; a command that says when the node
-// is ready, and one that says whether it leads.
+// Supervises a node that is more than a single program. Before the first start it writes files and
+// runs a setup command. It then runs and watches the node's programs, and polls the commands that
+// say whether the node is ready and whether it is the leader.
 //
-// `faultrig_agent live LIFE` is then the node's program, on every backend: the programs are its
-// children. It ends as soon as one of them does. It passes SIGTERM on to them, and then waits
-// for all. What it has to say stands in the node's log:
-//   faultrig: ready            the command for that has succeeded
+// On every backend, such a node runs `faultrig_agent live LIFE`, with the programs as its children.
+// That exits as soon as one of them does. It forwards SIGTERM to them, and then waits for all. It
+// reports through lines in the node's log:
+//   faultrig: ready            `ready.command` has succeeded
 //   faultrig: bootstrapped     `bootstrap.command` has succeeded
 //   faultrig: ready.command failed (exit 1): OUTPUT     at the first start, when the output changes
 //   faultrig: leader 7         the node leads; a higher number means a later leader
@@ -22,18 +22,19 @@
 
 namespace faultrig::live {
 
+// The LIFE of `faultrig_agent live`: the files, programs and commands of one node.
 struct NodeLife {
-  std::string mark;                                        // a file that says: it was set up
+  std::string mark;                                        // a file that exists once setup is done
   std::string folder;                                      // where the programs start
-  std::vector<std::pair<std::string, std::string>> files;  // path, text
-  std::vector<std::string> setup;                          // empty: nothing
+  std::vector<std::pair<std::string, std::string>> files;  // path and content
+  std::vector<std::string> setup;                          // the setup command; may be empty
   std::chrono::milliseconds setup_within{};
   struct Process {
-    std::string name;  // begins the lines of its log where there are several
+    std::string name;  // the prefix of its log lines, if there are several processes
     std::vector<std::string> command;
   };
   std::vector<Process> processes;  // at least one
-  int user = 0;                    // the id as which they run; 0: as they are
+  int user = 0;                    // the user id to run them as; 0 keeps the current one
   std::vector<std::string> ready;
   std::vector<std::string> leader;
   std::vector<std::string> position = {};
@@ -51,13 +52,13 @@ inline bool operator==(const NodeLife::Process& a, const NodeLife::Process& b) {
 inline constexpr const char* ready_line = "faultrig: ready";
 inline constexpr const char* leader_line = "faultrig: leader ";
 
-// As an argument of a program, and back; throws JsonError for what is none.
+// These convert a NodeLife to a command-line argument and back. Malformed text causes a JsonError.
 std::string to_text(const NodeLife& life);
 NodeLife node_life_from(std::string_view text);
 
-// Lives it; returns the exit code of the program that ended first, 1 where that was 0 and others
-// were still running. Throws EnvironmentError for what cannot be set up or started. Requires that
-// this process has one thread and no children.
+// Sets the node up and supervises its programs. Returns the exit code of the first one to exit, or
+// 1 if that was 0 while others were still running. Throws EnvironmentError if the setup or a start
+// fails. This process must have one thread and no children.
 int live_as(const NodeLife& life);
 
 }  // namespace faultrig::live

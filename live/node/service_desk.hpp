@@ -1,10 +1,9 @@
-// Stands by the nodes of a live run whose programs speak over standard input and output: answers
-// for the services of a Maelstrom network, and hears how the nodes do
-// (harness/node/host_wire.hpp).
+// Provides Maelstrom's services to the nodes of a live run whose programs use standard input and
+// output, and collects those nodes' status reports (harness/node/host_wire.hpp).
 //
-// It comes to every node as a client does, from the first client machine, so cut and slow links are
-// as real for services as for anybody, and every backend has them. A connection that breaks is made
-// again within half a second. It has a thread of its own: services answer whatever the run does.
+// It connects to every node like a client, from the first client host. So link faults affect the
+// services too, and they work on every backend. A broken connection is reopened within half a
+// second. It has its own thread, so the services respond whatever the run is doing.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +16,7 @@ namespace faultrig::live {
 
 class ServiceDesk final : public RunObserver {
  public:
-  // `network` must outlive this. The seed decides what weak services show.
+  // `network` must outlive this. The seed determines what weakly consistent services return.
   ServiceDesk(ClientNetwork& network, std::uint64_t seed);
   ~ServiceDesk() override;
   ServiceDesk(const ServiceDesk&) = delete;
@@ -25,7 +24,7 @@ class ServiceDesk final : public RunObserver {
 
   // Joins last: what it does before the nodes are stopped takes a moment.
   void follow(RunParts& parts, RunCallbacks& callbacks) override;
-  // How many messages the nodes sent, and what is wrong with their programs.
+  // Records how many messages the nodes sent, and any problems with their programs.
   void note_in(RunRecord& record) override;
 
  private:
