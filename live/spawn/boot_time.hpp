@@ -1,5 +1,5 @@
-// How long ago a node was booted, by its monotonic clock: each node has a time of its own, so that
-// a program which compares such clocks of two nodes fails as it would between machines.
+// Gives each node its own uptime, so that a program that compares the monotonic clocks of two nodes
+// fails as it would between real hosts.
 //
 // Source: time_namespaces(7).
 #pragma once
@@ -11,12 +11,12 @@
 
 namespace faultrig::live {
 
-// From a minute to 400 days; the same for one seed.
+// Returns the node's uptime, between a minute and 400 days, as determined by the plan's seed.
 std::chrono::seconds time_since_boot(const RunPlan& plan, const std::string& node);
 
-// Adds so much to the monotonic clock and the time since boot of whatever this thread forks from
-// now on; zero: nothing. False with an errno where the kernel or our rights do not allow it; then
-// nothing has changed. Throws EnvironmentError when it fails half-way.
+// Adds `since_boot` to the monotonic and boot clocks of the processes that this thread forks from
+// now on. Does nothing for zero. Returns false and sets errno, with nothing changed, if the kernel
+// or our privileges do not allow it. Throws EnvironmentError if it fails halfway.
 bool separate_boot_time(std::chrono::seconds since_boot);
 
 }  // namespace faultrig::live

@@ -1,8 +1,8 @@
-// A cgroup for untrusted processes. However many they are, they have so much memory together; where
-// it is spent, one of them ends, and nobody else's.
+// A cgroup that limits the total memory of untrusted processes. When they exceed it, the kernel
+// kills one of them and no other process.
 //
-// Groups are made only below one that somebody named: a process that picks a place by itself may
-// leave the limits that it was given. Both generations of control groups will do.
+// Groups are created only below an explicitly named parent, because a process that picks its own
+// might escape the limits that it was given. Both cgroup v1 and v2 work.
 #pragma once
 
 #include <cstdint>
@@ -14,10 +14,10 @@ namespace faultrig::live {
 
 class ControlGroup {
  public:
-  // Below `above`, where groups of ours whose process has died are removed first. Throws
-  // EnvironmentError where we may make none or the kernel does not limit their memory.
+  // Creates a group below `above`, after removing those that dead processes of ours have left
+  // there. Throws EnvironmentError if we may not create one or the kernel cannot limit its memory.
   ControlGroup(const std::filesystem::path& above, std::uint64_t memory_mb);
-  // Ends all that is in it.
+  // Kills all processes in the group.
   ~ControlGroup();
   ControlGroup(const ControlGroup&) = delete;
   ControlGroup& operator=(const ControlGroup&) = delete;
@@ -27,7 +27,7 @@ class ControlGroup {
 
  private:
   std::filesystem::path folder_;
-  Descriptor lock_;  // by which others see that we live
+  Descriptor lock_;  // shows other processes that the owner is alive
 };
 
 }  // namespace faultrig::live

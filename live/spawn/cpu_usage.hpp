@@ -14,7 +14,6 @@ namespace faultrig::live {
 // sandbox of a local run, /proc shows only the run's own threads.
 //
 // Cost: one small file for each thread.
-
 class CpuWaits {
  public:
   CpuUse since_last_call();
@@ -29,24 +28,24 @@ class CpuWaits {
     std::int64_t turns = 0;
   };
   std::map<std::string, Times> totals_;   // by thread id
-  std::map<int, long long> child_ticks_;  // of the children that have ended, by process id
+  std::map<int, long long> child_ticks_;  // the CPU time of exited children, by parent
   std::chrono::steady_clock::time_point measured_;
 };
 
-// How much the processes below this one have worked, and how long they had to wait: what a busy
-// machine costs them is no time of theirs.
-
+// The CPU time that this process's descendants have used, and the time that they had to wait. The
+// two are separate so that a busy host does not count against them.
 struct ProcessorTime {
   // The time of all descendants, in steps of 10 ms. Those that have ended and were waited for are
   // included.
   std::chrono::milliseconds worked{};
-  // For a processor, and for the work of this process, which they wait for as well; all threads
-  // together. None where the kernel does not count it.
+  // The time spent waiting for a CPU, summed over all threads, plus this process's own work, for
+  // which they wait too. Zero if the kernel does not count it.
   std::chrono::milliseconds waited{};
 };
 
-// What the kernel reaps with a PID namespace is lost, so both can be less than before.
-// Cost: reads a file for every process of the machine, and one for every thread of these.
+// Returns the totals so far. They can decrease, since the times of processes that the kernel reaps
+// with their PID namespace are lost.
+// Cost: reads a file for every process of the host, and one for every thread of a descendant.
 ProcessorTime processor_time_below();
 
 }  // namespace faultrig::live

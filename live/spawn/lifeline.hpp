@@ -1,9 +1,9 @@
-// How a process is tied to its parent: it dies with it, whatever kills the parent.
+// Makes a process die with its parent, whatever kills the parent.
 //
-// PR_SET_PDEATHSIG alone has a hole: a parent that died before the call never signals. Its parent's
-// pid cannot tell (getppid is 0 across a PID namespace), so the parent holds the write end of a
-// pipe that only it has, and the child looks for the hang-up after arming the signal. The signal
-// follows the parent's *thread*, so the parent must clone from one that stays.
+// PR_SET_PDEATHSIG alone has a race: no signal comes if the parent died before the call. getppid
+// cannot detect that, since it returns 0 across a PID namespace. So the parent holds the only write
+// end of a pipe, and the child checks for a hang-up after arming the signal. The signal is tied to
+// the parent's *thread*, so the parent must clone from a thread that stays alive.
 #pragma once
 
 #include <vector>
@@ -13,16 +13,16 @@
 namespace faultrig::live {
 
 struct Lifeline {
-  Descriptor child_end;   // readable
-  Descriptor parent_end;  // never handed to anybody
+  Descriptor child_end;   // the read end
+  Descriptor parent_end;  // the write end, which no other process may hold
 };
 
 // Throws EnvironmentError.
 Lifeline make_lifeline();
-// Called in the child, with parent_end closed there. Ends the calling process when the parent is
-// gone already.
+// Arms the signal, and exits if the parent is already gone. Call it in the child, after closing
+// `parent_end` there.
 void die_with_parent(int child_end);
-// Closes every descriptor from 3 on but these (numbers below 3 are ignored).
+// Closes every descriptor except 0, 1, 2 and those in `kept`.
 void close_all_but(std::vector<int> kept);
 
 }  // namespace faultrig::live

@@ -1,13 +1,14 @@
 // The first process of a node: PID 1 of its PID namespace.
 //
-// It gives the node its view of the world (network, /proc, /sys, /tmp, /dev/shm, /etc/hosts, host
-// name, time since boot), runs the program as its child, reaps, pauses and counts on command, and
-// ends with the program, whereupon the kernel ends whatever the program left behind. The program
-// cannot stop or kill it: a PID namespace's init gets no signal from inside.
+// It sets up the node's view of the host (network, /proc, /sys, /tmp, /dev/shm, /etc/hosts, host
+// name, uptime) and runs the program as its child. It reaps orphans, and pauses or counts the
+// node's processes on request. It exits with the program, and the kernel then kills whatever is
+// left. The program cannot stop or kill it, since a PID namespace's init gets no such signal from
+// inside.
 //
-// Where the node has a clock of its own it supervises the execs as well. One at a time and between
-// its other jobs, so a node is never paused in the midst of one: who waits for us is stopped in its
-// wait, and asks again when it goes on.
+// If the node has its own clock, the init also supervises execs. It handles them one at a time
+// between its other jobs, so a node is never paused in the middle of one. A thread that is paused
+// while waiting for the init repeats its request when it resumes.
 #pragma once
 
 #include <sys/types.h>
@@ -24,40 +25,38 @@
 
 namespace faultrig::live {
 
-// Runs in a process just cloned into new PID, mount, UTS and IPC namespaces. `control` speaks
-// wire.hpp to the server: `done` once the program runs (or `refused`), answers to pause, resume and
-// count, and at last `ended`. `server` is the child's end of the server's lifeline.
+// Runs the init, in a process just cloned into new PID, mount, UTS and IPC namespaces. On the
+// socket `control` (wire.hpp), it sends the spawn server `done` once the program runs (or
+// `refused`), responses to pause, resume and count, and finally `ended`. `server` is the child's
+// end of the server's Lifeline.
 [[noreturn]] void run_node_init(const NodeProgram& program, int control, int server);
 
-// What a node sees of the machine: mounts and names, made by its init before the program starts.
-// Implemented in node_view.cpp.
-
-// The calling process must be alone in new mount and UTS namespaces and inside the node's network
-// and PID namespaces. Throws EnvironmentError.
-// Returns whether the node has a private /tmp.
+// Sets up the node's mounts and host names before its program starts (node_view.cpp), and returns
+// whether the node has a private /tmp. The calling process must be alone in new mount and UTS
+// namespaces, and inside the node's network and PID namespaces. Throws EnvironmentError.
 bool set_up_node_view(const NodeProgram& program);
 
-// The program of a node as the child of the node's init: forked, executed, reaped, and where the
-// node has a clock every exec below it supervised. What is the same in every kind of init; for
-// processes of one thread that have no other children than these and their orphans.
-// Implemented in child_program.cpp.
-
+// Forks, executes and reaps a node's program, and supervises every exec below it if the node has
+// its own clock (child_program.cpp). All our inits share this class. The process must have one
+// thread, and no children other than the program and its orphans.
 class ChildProgram {
  public:
-  // From now on SIGCHLD is blocked. `proc` is a descriptor of our PID namespace's /proc, borrowed.
+  // Blocks SIGCHLD. `proc` is a borrowed descriptor of our PID namespace's /proc.
   explicit ChildProgram(int proc);
 
-  // Returns when exec has happened. `prepare` is called in the child; false: it failed, see errno.
-  // `clock`, borrowed during the call: without one every program has the machine's clock; one that
-  // cannot be followed is counted there. Throws EnvironmentError.
+  // Starts the program and returns after its exec. `prepare` is called in the child, and reports
+  // failure by returning false with errno set. `clock` is borrowed for the call; without one,
+  // programs use the host's clock. A program that cannot be given the clock is counted in its
+  // files. Throws EnvironmentError.
   void execute(const std::vector<std::string>& command, const ClockFiles& clock,
                const std::function<bool()>& prepare);
 
   pid_t pid() const { return child_; }
-  // To be polled for input: a child has ended; somebody is about to exec, -1 when nobody can be.
+  // These return descriptors to poll. The first is readable when a child has exited. The second is
+  // readable when an exec is pending, and is -1 if execs are not supervised.
   int children() const { return children_.get(); }
   int execs() const { return supervisor_ ? supervisor_->descriptor() : -1; }
-  // What poll(2) has said of those.
+  // These handle the events that poll(2) has reported for those two descriptors.
   void reap();
   void supervise(short events);
 

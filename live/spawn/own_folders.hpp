@@ -1,9 +1,9 @@
-// The /etc, /var and /run of a node. It reads the machine's /etc and /var, and an overlay takes
-// what it writes there into a folder of its own, which outlasts its kills. Its /run is empty at
-// every start, as after a boot.
+// Gives a node its own /etc, /var and /run. The first two are overlays on the host's: the node's
+// writes go to a folder of its own, which survives kills. Its /run is empty at every start, as
+// after a boot.
 //
-// Where the kernel refuses an overlay (before Linux 5.11, on another overlay, or without root
-// above other mounts) that folder stays the machine's. Cost: three mounts a start.
+// If the kernel refuses an overlay (before Linux 5.11, on another overlay, or without root above
+// other mounts), the node sees the host's folder. Cost: three mounts for each start.
 #pragma once
 
 #include <filesystem>
@@ -12,7 +12,8 @@
 
 namespace faultrig::live {
 
-// In a node's folder: its NodeProgram::changes. Below are `etc`, `var` and, while it runs, `work`.
+// The name of NodeProgram::changes in a node's folder. It contains `etc`, `var` and, while the node
+// runs, `work`.
 inline constexpr const char* node_changes = "changes";
 inline constexpr const char* changes_in_work = "work";
 
@@ -36,9 +37,9 @@ class SharedRunFolder {
   std::filesystem::path path_;
 };
 
-// Covers one of the three in the caller's mount namespace, as far as the kernel allows. Programs
-// that share `changes` differ in `program`. `shared_run` is a descriptor of the SharedRunFolder, or
-// -1.
+// Mounts the node's version of `folder` (/etc, /var or /run) in the caller's mount namespace, as
+// far as the kernel allows. Programs that share `changes` must have different `program` names.
+// `shared_run` is a descriptor of the SharedRunFolder, or -1.
 void cover_own_folder(const std::filesystem::path& folder, const std::filesystem::path& changes,
                       const std::string& program, int shared_run);
 

@@ -1,4 +1,4 @@
-// The steps that all code needs which starts a child process by hand.
+// Helpers for code that starts child processes directly with fork and exec.
 #pragma once
 
 #include <fcntl.h>
@@ -26,7 +26,7 @@ inline Pipe make_pipe() {
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
-// Arguments or variables as exec takes them. They point into `texts`.
+// Returns a null-terminated argv or envp array, which points into `texts`.
 inline std::vector<char*> exec_pointers(const std::vector<std::string>& texts) {
   std::vector<char*> pointers;
   for (const std::string& text : texts) pointers.push_back(const_cast<char*>(text.c_str()));
@@ -42,7 +42,7 @@ inline int wait_for_child(pid_t child) {
   return status;
 }
 
-// 128 + the signal, if a signal has ended it.
+// Converts a wait status to an exit code as a shell does, with 128 + signal for a killed process.
 inline int shell_exit_code(int status) {
   return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
 }

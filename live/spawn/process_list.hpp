@@ -1,4 +1,4 @@
-// What runs in a PID namespace, read from its /proc by its init. Cost: two files a thread.
+// Counts the processes in a PID namespace, from its /proc. Cost: two files for each thread.
 #pragma once
 
 #include <functional>
@@ -8,14 +8,15 @@ namespace faultrig::live {
 
 struct ProcessCounts {
   int alive = 0;  // processes that are neither the init (pid 1) nor dead
-  // Those of them of which every thread is stopped, or in an uninterruptible wait, which it leaves
-  // for a pending stop only: the parent of a vfork stays there as long as its child is stopped.
+  // Live processes whose threads are all stopped or in an uninterruptible wait, after which a
+  // pending stop takes effect. The parent of a vfork stays in such a wait while its child is
+  // stopped.
   int held = 0;
-  int stopped = 0;  // those of which some thread is stopped
+  int stopped = 0;  // live processes with at least one stopped thread
 };
 
-// `proc` is a descriptor of the namespace's /proc. `is_chosen` chooses processes by their numbers;
-// without it all count.
+// `proc` is a descriptor of the namespace's /proc. `is_chosen` filters the processes by PID;
+// without it, all are counted.
 ProcessCounts count_processes(int proc,
                               const std::function<bool(const std::string&)>& is_chosen = nullptr);
 

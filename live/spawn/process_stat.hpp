@@ -1,5 +1,5 @@
-// Small wrappers around the kernel's view of processes: their status, handles to them, and adopting
-// orphans.
+// Small wrappers around the kernel's view of processes: their status in /proc, handles to them, and
+// adopting orphans. A process may exit while it is being read, which is never an error.
 #pragma once
 
 #include <sys/types.h>
@@ -14,39 +14,35 @@
 
 namespace faultrig::live {
 
-// What /proc says about processes and threads (proc(5)). They may end while they are read, which
-// is never an error.
-
+// Fields of the `stat` file of a process or thread (proc(5)).
 struct ProcessStat {
   std::string name;
-  char state = 'X';  // X: gone
+  char state = 'X';  // 'X' if it is gone
   pid_t parent = 0;
-  long long ticks = 0;                    // of processor time, of all its threads
-  long long ticks_of_children = 0;        // that have ended and were waited for
+  long long ticks = 0;                    // the CPU time of all its threads
+  long long ticks_of_children = 0;        // that of its reaped children
   std::uint64_t start_time = UINT64_MAX;  // in ticks since boot
 };
 
-// `process`: the folder of a process or a thread.
+// `process` is the /proc folder of a process or thread.
 ProcessStat process_stat(const std::filesystem::path& process);
-// `folder`: /proc, or the `task` folder of a process.
+// `folder` is /proc, or the `task` folder of a process.
 std::vector<pid_t> process_ids_in(const std::filesystem::path& folder);
 std::map<pid_t, ProcessStat> process_stats_in(const std::filesystem::path& folder);
-// Any file of a process, with the zeros in it. Empty when it is gone.
+// Reads a process's file in /proc, including NUL bytes. Returns an empty string if the process is
+// gone.
 std::string text_of_process(const std::filesystem::path& file);
 
-// A handle of a process, which stays true when its number goes to another one: pidfd_open(2).
-
-// Not open where no process has that number: it has ended, or the number is one of another PID
-// namespace and names a thread here. Throws EnvironmentError, which names `whose` process it is.
+// Opens a pidfd (pidfd_open(2)), which keeps referring to the process even if its PID is reused.
+// The result is not open if no process has that PID: it has exited, or the PID is from another
+// namespace and names a thread here. Throws EnvironmentError, with `whose` in the message.
 Descriptor hold_process(pid_t process, const std::string& whose);
 
-// Processes whose parents have ended come to this process, once it has asked for them, and can be
-// ended: what a stranger's program leaves behind where it has no PID namespace.
-
-// Also those below processes that are started later.
+// Makes this process the parent of its orphaned descendants, including future ones. It can then
+// kill what an untrusted program leaves behind without a PID namespace.
 void adopt_orphans();
-// Ends and reaps every child of this process, and theirs as they come: for a moment at which it
-// needs none of them. Cost: looks through /proc.
+// Kills and reaps all children of this process, and their children as it adopts them. Call it only
+// when no child is needed any more. Cost: scans /proc.
 void end_all_children();
 
 }  // namespace faultrig::live

@@ -1,4 +1,4 @@
-// What makes a restart in fresh namespaces differ from one on a real host, where it can mislead.
+// Handles the misleading differences between a restart in fresh namespaces and one on a real host.
 //
 // A new PID namespace would give each process the ID that its predecessor had, and a check of a PID
 // file would find itself. A new /tmp loses whatever the node kept there.
@@ -15,11 +15,11 @@ class RestartNotes {
   // Call this before the node's view of the files is set up. Does nothing if `changes` is empty.
   explicit RestartNotes(const std::filesystem::path& changes);
 
-  // In the first process of a PID namespace: makes later processes get other IDs than after the
-  // node's earlier starts, if the kernel allows that. It affects only this namespace.
+  // Makes new processes get other PIDs than after the node's earlier starts, if the kernel allows
+  // that. Call it in the first process of a PID namespace, which is the only one affected.
   void skip_earlier_pids() const;
-  // Before a kill: names a file of the node's private /tmp, /dev/shm or /run that looks like data,
-  // if there is one, in `discarded_file_note` (harness/stored_files.hpp).
+  // Looks for a file that seems to be data in the node's private /tmp, /dev/shm or /run, and writes
+  // its name to `discarded_file_note` (harness/stored_files.hpp). Call it before a kill.
   void note_temporary_data() const;
 
  private:

@@ -1,10 +1,10 @@
 // The spawn server: a small single-threaded process, forked before there are threads, that starts
 // and ends the nodes' processes.
 //
-// Why a process of its own: PR_SET_PDEATHSIG follows the thread that forked, so the inits need a
-// parent whose one thread stays; and a fork of a small process is cheap. Every node is a PID
-// namespace: killing its init ends all of it, daemons that hid from their parents included
-// (3 ms for 50 processes). The server ends with us, and the inits with the server.
+// It is a separate process because PR_SET_PDEATHSIG is tied to the thread that forked, so the inits
+// need a parent whose only thread stays alive, and because forking a small process is cheap. Every
+// node is a PID namespace, so killing its init kills all its processes, even detached daemons (3 ms
+// for 50 processes). The server dies with us, and the inits die with the server.
 // Source: pid_namespaces(7), pidfd_open(2), prctl(2).
 #pragma once
 
@@ -17,9 +17,9 @@
 
 namespace faultrig::live {
 
-// Not for use by several threads at once. All calls throw EnvironmentError when the machine refuses
-// or the server is gone. Must be made while the process has one thread, with the rights to make
-// namespaces (root, or inside run_in_sandbox).
+// The control process's handle to the server. Not thread-safe. All members throw EnvironmentError
+// on a system error or if the server is gone. Create it while the process has one thread and may
+// create namespaces (as root, or inside run_in_sandbox).
 class SpawnServer {
  public:
   SpawnServer();
@@ -31,7 +31,8 @@ class SpawnServer {
   void start(const NodeProgram& program);
   // Ends every process of the node and waits until all are reaped; returns how many there were.
   int kill(const std::string& node);
-  // Return how many processes were seen stopped, or running again. 0 when the node does not run.
+  // These return how many processes were seen to stop or to run again; 0 if the node is not
+  // running.
   int pause(const std::string& node);
   int resume(const std::string& node);
   // Sends SIGTERM to the node's first process. Returns false if the node is not running.
@@ -48,10 +49,8 @@ class SpawnServer {
   Descriptor control_;
 };
 
-// The other side of SpawnServer: the loop of the server process. See server.hpp.
-// Implemented in server_loop.cpp.
-
-// Serves requests until the control process hangs up, then ends every node and the process.
+// The main loop of the server process (server_loop.cpp). It serves requests until the control
+// process hangs up, and then kills every node and exits.
 [[noreturn]] void run_spawn_server(int control);
 
 }  // namespace faultrig::live
