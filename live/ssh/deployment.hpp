@@ -1,8 +1,7 @@
-// What goes where on the remote hosts: folders, the program with its arguments, and the files that
-// must be sent there.
+// Plans what each remote host gets: its folders, the node's command, and the files to upload.
 //
-// The command is made for paths on the host; whatever of it lies in {bin} or {manifest} and is a
-// file here is uploaded. Everything else must be on the host already.
+// The command uses paths on the remote host. The local files that it names in {bin} or {manifest}
+// are uploaded. Everything else must already be on the host.
 #pragma once
 
 #include <filesystem>
@@ -24,36 +23,35 @@ namespace faultrig::live {
 struct Deployment {
   std::string node;
   SshHost host;
-  std::string folder;  // the run's own there
+  std::string folder;  // the run's folder on the host
   NodeAddress address;
-  NodeProgram program;                          // paths on the host
-  std::map<MemberChange, NodeProgram> tellers;  // of nodes that join or leave; may be empty
-  std::string node_folder;                      // log.txt, trace.jsonl and data/ are below, there
-  std::vector<std::pair<std::filesystem::path, std::string>> upload;
+  NodeProgram program;                          // with paths on the host
+  std::map<MemberChange, NodeProgram> tellers;  // announce membership changes; may be empty
+  std::string node_folder;                      // has log.txt, trace.jsonl and data/, on the host
+  std::vector<std::pair<std::filesystem::path, std::string>> upload;  // local file, remote path
 };
 
-// One for each node in order; `run` names this run on the hosts. Throws UsageError, and
-// EnvironmentError for what is missing here and for a host name that has no IPv4 address.
+// Returns one Deployment for each node, in order. `run` names this run on the hosts. Throws
+// UsageError, and EnvironmentError for a missing local file or a host name without an IPv4 address.
 std::vector<Deployment> plan_deployment(const RunPlan& plan, const TargetManifest& manifest,
                                         const std::filesystem::path& programs,
                                         const SshOptions& options, const std::string& run);
 
-// What to do about an agent that the host's shell could not start, by the status it ended with;
-// empty for any other.
+// Returns advice if this exit status means that the host's shell could not start the agent, and
+// otherwise an empty string.
 std::string remedy_for_exit(int status);
 
-// What ~/.ssh/config says of a host, as the `ssh` of this machine understands it: it is asked with
-// `ssh -G`, and gets what the hosts file says as a command line, which goes before any file. So
-// aliases, patterns, `Match` and `Include` mean what they mean to ssh.
-// Implemented in ssh_config.cpp.
+// Applies ~/.ssh/config to a host, by running the local `ssh -G`. So aliases, patterns, `Match` and
+// `Include` mean exactly what they mean to ssh. Settings from the hosts file are passed on the
+// command line, so they take precedence.
 
-// The host with what its hosts file leaves open filled in; unchanged without `ssh_config`. Throws
-// EnvironmentError when ssh cannot be asked, or refuses the file.
+// Fills in the settings that the hosts file leaves open, if `host.ssh_config` is set. Throws
+// EnvironmentError if ssh cannot be run or rejects the file.
 SshHost with_ssh_config(SshHost host);
 
-// The command that is asked.
+// Returns the `ssh -G` command line for the host.
 std::string question_for(const SshHost& host);
-// `answer` is what `ssh -G` prints: a setting a line.
+// Fills in the host's open settings from the output of `ssh -G`, which has one setting per line.
 SshHost with_answer(SshHost host, std::string_view answer);
 
 }  // namespace faultrig::live

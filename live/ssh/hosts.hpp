@@ -1,19 +1,19 @@
-// Which remote hosts a run has and how to get onto them: a TOML file, or the plan's table [ssh].
+// The remote hosts of a run and how to log in to them, from a TOML file or the plan's table [ssh].
 //
-//   user = "root"   key = "id_ed25519"        what all hosts share; a host may say otherwise
+//   user = "root"   key = "id_ed25519"        defaults, which each host may override
 //   [[hosts]]
 //   address = "10.0.0.1"   port = 22   listen = "192.168.7.1"   listen_port = 7000
 //   known_hosts = "FILE"   host_keys = "strict" | "accept-new"   jump = "user@host:port"
 //   disposable = false     folder = "/var/tmp"   agent = "/usr/libexec/faultrig/faultrig_agent"
 //   keep_data = false      certificate = "FILE"  boot_patience_s = 300
 //   ssh_config = false | true | "FILE"
-//   allow_units = ["etcd"]   services that run there and may be struck; only a host itself says so
+//   allow_units = ["etcd"]   running services that faults may affect; only valid for a single host
 //
-// With ssh_config the address may be an alias, and what is not said here is as ~/.ssh/config says,
-// or the file that is named (deployment.hpp).
+// With ssh_config, the address may be an alias, and missing settings come from ~/.ssh/config or the
+// named file (ssh_config.hpp).
 //
-// [ssh] takes the same settings, `hosts_file`, for a short list hosts = ["user@address:port"], and
-// boot_times (true), whether every node has been up for another length of time.
+// [ssh] takes the same settings, and also `hosts_file`, the short form hosts =
+// ["user@address:port"], and `boot_times` (default true), which gives each node its own uptime.
 // Node n1 runs on the first host, n2 on the second, and so on.
 #pragma once
 
@@ -26,60 +26,61 @@
 namespace faultrig::live {
 
 struct SshHost {
-  std::string address;  // a name or dotted
+  std::string address;  // a host name or an IP address
   int port = 22;
-  bool has_own_port = false;        // it was said, and ssh_config has no say
-  std::string user;                 // empty: ours
-  std::string key;                  // a private key; empty: ssh-agent, then the usual ones
+  bool has_own_port = false;        // `port` was set explicitly, so it overrides ssh_config
+  std::string user;                 // empty: the local user's name
+  std::string key;                  // a private key; empty: ssh-agent, then the default keys
   std::string certificate;          // signed for the key; empty: KEY-cert.pub where there is one
   std::string known_hosts;          // empty: ~/.ssh/known_hosts
-  bool accept_new_host = false;     // an unknown host's key is taken and written down
-  bool has_own_host_keys = false;   // that was said
+  bool accept_new_host = false;     // accept and record the key of an unknown host
+  bool has_own_host_keys = false;   // `host_keys` was set explicitly
   std::string jump;                 // "user@host:port"; empty: none
-  bool disposable = false;          // may be spoilt, as by setting its clock or a reset
+  bool disposable = false;          // faults may set its clock or reset it
   int boot_patience_s = 300;        // how long it may take to answer again after a reset
   std::string folder = "/var/tmp";  // where the run's own folder is made
-  std::string agent;                // there already; empty: uploaded
+  std::string agent;                // the path of an installed agent; empty: upload ours
   bool keep_data = false;           // leave the run's folder behind
   bool ssh_config = false;          // read ~/.ssh/config as well
   std::string ssh_config_file;      // or this one instead
   std::string listen;               // the node's own address; empty: `address`
-  int listen_port = 0;              // 0: what the manifest says
+  int listen_port = 0;              // 0: the manifest's port
 
-  std::vector<std::string> allowed_units = {};  // as "etcd.service"
+  std::vector<std::string> allowed_units = {};  // systemd units open to faults: "etcd.service"
 
-  // What ssh_config adds.
-  std::string name = {};   // where the alias `address` leads
-  std::string proxy = {};  // the command that reaches the host, where `jump` is empty
+  // These are filled in from ssh_config.
+  std::string name = {};                     // the host name behind the alias `address`
+  std::string proxy = {};                    // the proxy command, used if `jump` is empty
   std::vector<std::string> identities = {};  // private keys to try
   std::vector<std::string> certificates = {};
 
   const std::string& real_name() const { return name.empty() ? address : name; }
 };
 
-// What a plan says of this backend, in its table [ssh], and what its faults ask of it.
+// The plan's table [ssh], and the features that the plan's faults need.
 struct SshOptions {
   std::vector<SshHost> hosts;
   bool boot_times = true;
   bool has_clock_faults = false;
 };
 
-// Throws UsageError for names in the plan's table [ssh] that nobody knows.
+// Throws UsageError for unknown keys in the plan's table [ssh].
 void check_ssh_options(const RunPlan& plan);
 // Throws as read_ssh_hosts.
 SshOptions ssh_options(const RunPlan& plan);
-// Throws UsageError, with file, line and column where there are any; also when there is none.
+// Throws UsageError for a mistake, with its source location if that is known, and if there are no
+// hosts.
 std::vector<SshHost> read_ssh_hosts(const RunPlan& plan);
 std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& file,
                                     const Options& shared = {});
 
-// Throws UsageError where the manifest has units, unless the plan runs on all hosts of a file in
-// which each of them allows these units.
+// Checks that faults may affect a manifest's systemd `units`. If there are any, throws UsageError
+// unless the plan uses all hosts of a hosts file and each host allows these units.
 void expect_allowed_units(const RunPlan& plan, const std::vector<std::string>& units);
 
-// The command through which a host behind a jump host is reached, empty where there is none: the
-// `ssh` of this machine, which must not ask anybody anything, nor end by the Ctrl-C that is meant
-// for us: we heal through it. %h and %p stand for the host.
+// Returns the proxy command for a host behind a jump host, or an empty string if it needs none. %h
+// and %p stand for the host and port. The command is the local `ssh`. It must never prompt, and
+// must survive a Ctrl-C meant for us, since we heal faults through it.
 std::string proxy_command(const SshHost& host);
 
 }  // namespace faultrig::live

@@ -1,5 +1,5 @@
-// What an ssh connection takes beside libssh itself: certificates for keys, writes that go on where
-// one was short, and what is said when a host or its user is refused.
+// The parts of an ssh connection that do not need libssh: choosing keys and certificates,
+// continuing after short writes, and the errors for a rejected host or user.
 #pragma once
 
 #include <sys/types.h>
@@ -14,17 +14,18 @@
 
 namespace faultrig::live {
 
-// A private key of this machine, and a certificate for it; empty: the key alone.
+// A local private key to log in with, and its certificate, which may be empty.
 struct KeyOffer {
   std::string key;
   std::string certificate;
 };
-// What the host is to be offered, in that order: certificates before keys alone, those that lie
-// beside their key (KEY-cert.pub) before others. Without `key` only files that are there.
+// Returns the keys to try, in order: those with a certificate first, and among them those whose
+// certificate is beside the key (KEY-cert.pub). Unless `host.key` is set, it lists only files that
+// exist.
 std::vector<KeyOffer> keys_to_offer(const SshHost& host);
 
-// Gives `bytes` to `write`, which says how many it took, until all are taken; false when it takes
-// none.
+// Calls `write`, which returns how many bytes it has written, until all are written. Returns false
+// if a call writes none.
 bool write_all(std::string_view bytes, const std::function<ssize_t(std::string_view)>& write);
 
 std::string known_hosts_file(const SshHost& host);

@@ -1,10 +1,10 @@
 // One ssh connection to one host, with blocking calls: log in, upload files, run one command and
 // talk to it. The one place that knows libssh.
 //
-// libssh's own time limits do not cover everything, so every step has a deadline that another
-// thread enforces by shutting the socket down, whereupon the call that hangs comes back. A session
-// belongs to one thread; only enforce_deadline may be called by others.
-// Every EnvironmentError names the host, the step and what to do.
+// libssh's own timeouts do not cover everything, so every step has a deadline. Another thread
+// enforces it by shutting the socket down, which makes the blocked call return. A session belongs
+// to one thread; others may call only enforce_deadline. Every EnvironmentError names the host, the
+// step and a remedy.
 #pragma once
 
 #include <chrono>
@@ -19,7 +19,7 @@ namespace faultrig::live {
 
 class SshSession {
  public:
-  // `where` is how messages call the host: "host 10.0.0.1 (node n1)".
+  // `where` names the host in messages: "host 10.0.0.1 (node n1)".
   SshSession(const SshHost& host, std::string where);
   ~SshSession();
   SshSession(const SshSession&) = delete;
@@ -28,24 +28,24 @@ class SshSession {
   // Connects, checks the host's key, authenticates.
   void log_in(std::chrono::milliseconds timeout);
 
-  // Must not be there yet.
+  // Creates a remote folder, which must not exist yet.
   void make_folder(const std::string& path, std::chrono::milliseconds timeout);
   void upload(const std::filesystem::path& file, const std::string& path,
               std::chrono::milliseconds timeout);
 
-  // A second command, which lives until let_go_of_guard or the end of the connection and can undo
-  // what was begun: its standard input then ends.
+  // Starts a second remote command that can clean up after an unfinished setup. Its standard input
+  // is closed by let_go_of_guard or when the connection ends.
   void guard_with(const std::string& command, std::chrono::milliseconds timeout);
   void let_go_of_guard();
 
-  // One command a session; its standard input and output are the stream.
+  // Starts the session's one main command. `write` and `read` use its standard input and output.
   void run(const std::string& command, std::chrono::milliseconds timeout);
   void write(std::string_view bytes, std::chrono::milliseconds timeout);
-  // What has come, waiting for it; empty when nothing came in time. Throws when the command or the
-  // connection has ended, with what it wrote to standard error.
+  // Waits for output and returns it, or an empty string on timeout. If the command or the
+  // connection has ended, throws with the command's standard error.
   std::string read(std::chrono::milliseconds timeout);
 
-  // Any thread: ends a step that takes longer than it may.
+  // Aborts the current step if it is past its deadline. Any thread may call it.
   void enforce_deadline();
 
  private:

@@ -1,8 +1,8 @@
-// Backend `ssh`: every node on a remote host of its own, where an agent starts it and makes the
-// faults; clients connect from this machine, which is their one client machine, c1.
+// Backend `ssh`: every node runs on its own remote host, where an agent starts it and injects the
+// faults. Clients connect from this host, which is the only client host, c1.
 //
-// The hosts' network carries everything, so links are cut where packets arrive (see
-// live/agent/packet_filter.hpp) and only as the hosts' kernels can. IPv4 only.
+// All traffic uses the hosts' real network. So links are cut at the receiver
+// (live/agent/packet_filter.hpp), and the available faults depend on the hosts' kernels. IPv4 only.
 #pragma once
 
 #include <memory>
@@ -15,7 +15,7 @@
 
 namespace faultrig::live {
 
-// Why no host can do it and what would make it possible; empty when some can.
+// Returns why no host can support the capability, with a remedy, or an empty string if some can.
 std::string ssh_cannot(Capability capability);
 
 std::unique_ptr<LiveCluster> make_ssh_cluster(const SshOptions& options, const ClusterParts& parts);

@@ -1,9 +1,9 @@
-// One host of a run and the node on it: its agent, what it said of itself, and what the agent is
-// asked to do. Which link is whose is the cluster's.
+// Controls one remote host and its node through the host's agent. The cluster decides which host
+// handles which link.
 //
-// A host that is disposable can be reset (power_off). Until it has booted nobody is there to ask:
-// what is ordered meanwhile is kept, and done when its agent is back, together with what was in
-// force before, as links and clocks are expected to stay as they were set.
+// A disposable host can be reset (power_off), and has no agent until it has booted. Requests made
+// meanwhile are saved and sent when the agent is back, together with the faults that were active
+// before, since links and clocks are expected to stay as they were set.
 #pragma once
 
 #include <chrono>
@@ -23,29 +23,28 @@
 
 namespace faultrig::live {
 
-// The agent of one host, which is got there and spoken to over one ssh session.
-// Implemented in remote_agent.cpp.
-
+// What is needed to install and start the agent of one host.
 struct AgentTask {
   std::string node;
   SshHost host;
-  std::string folder;                                                 // the run's own, there
+  std::string folder;                                                 // the run's folder there
   std::string table;                                                  // in nftables
-  std::vector<std::pair<std::filesystem::path, std::string>> upload;  // files here, paths there
-  std::filesystem::path agent;                                        // the program, here
+  std::vector<std::pair<std::filesystem::path, std::string>> upload;  // local file, remote path
+  std::filesystem::path agent;                                        // the local executable
   std::vector<FollowedFile> follow;
-  std::vector<std::string> units = {};  // that are the node and run already
+  std::vector<std::string> units = {};  // the running systemd units that make up the node, if any
 };
 
+// An agent that is uploaded, started and called over one ssh session (remote_agent.cpp).
 class RemoteAgent final : public AgentCaller {
  public:
-  // Starts getting the agent there; wait_until_up tells how it went.
+  // Starts deploying the agent in the background; wait_until_up reports the result.
   explicit RemoteAgent(const AgentTask& task);
 };
 
 class SshMachine {
  public:
-  // Starts getting the agent there. `trace` is the copy here of the node's.
+  // Starts deploying the agent in the background. `trace` is the local copy of the node's trace.
   SshMachine(Deployment deployment, const std::filesystem::path& trace, const AgentTask& task);
 
   const Deployment& deployment() const { return deployment_; }
@@ -54,19 +53,19 @@ class SshMachine {
   const std::string& where() const { return agent_->where(); }
   void begin_end() { agent_->begin_end(); }
 
-  // All below throw EnvironmentError: for a refusal, and when the host is lost.
+  // The functions below throw EnvironmentError if the agent refuses or the host is lost.
   void wait_until_up();
   SetUpAnswer set_up(SetUpRequest request);
 
   void start();
-  // kill, pause, resume: how many processes.
+  // Sends `kill`, `pause` or `resume`, and returns the number of processes affected.
   int order(AgentVerb verb);
   NodeStatus status();
   PowerLoss power_off();
-  // Waits for the host when the node was to be started and it boots.
+  // If the node was started while its host was booting, waits until the host is back.
   void await_started();
 
-  // As those of MemberControl. Both wait for a host that boots.
+  // These behave like the methods of MemberControl. A change is deferred while the host boots.
   void tell_members(MemberChange change);
   std::optional<std::string> members_answer();
 
@@ -74,13 +73,13 @@ class SshMachine {
   std::chrono::nanoseconds clock_offset();
 
   void new_trace(std::vector<TraceEvent>& events);
-  // Nothing of the agent's when the host is lost.
+  // Returns notes for the run's report, without the agent's own if the host is lost.
   std::vector<std::string> remarks();
 
   LinkAgent links{[this] { return is_there() ? agent_.get() : nullptr; }};
 
  private:
-  bool is_there();
+  bool is_there();  // false while the host boots; restores its state once it is back
   void come_back();
   void start_program();
   ClockSetting clock_now() const;
@@ -91,13 +90,13 @@ class SshMachine {
   std::unique_ptr<RemoteAgent> agent_;
   SetUpRequest set_up_;
 
-  std::optional<MemberChange> told_;                 // that is yet to be told, since the host boots
-  std::chrono::steady_clock::time_point next_look_;  // at what came of it
+  std::optional<MemberChange> told_;                 // deferred until the host has booted
+  std::chrono::steady_clock::time_point next_look_;  // when to poll for that change's result
   ClockSetting clock_;
   std::chrono::steady_clock::time_point clock_set_;
 
-  bool is_off_ = false;       // reset, and not seen again
-  bool is_to_start_ = false;  // when it is back
+  bool is_off_ = false;       // the host was reset and is not back yet
+  bool is_to_start_ = false;  // start the node when the host is back
   std::chrono::steady_clock::time_point reset_at_;
   int resets_ = 0;
   std::string first_boot_;
