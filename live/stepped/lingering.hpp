@@ -1,9 +1,10 @@
-// A real pause in a simulation that is to show whether a program goes by real time.
+// Adds a real pause to a simulation, to reveal a program that depends on real time.
 //
-// A simulated life takes some milliseconds, so a thread that sleeps between its rounds may never
-// wake in it. The program then fails in the same way every time, by what it has not done. So while
-// a Lingering exists, the first program with several threads that its thread starts is left alone
-// for a second after `init`. That changes nothing in one that only answers its inputs.
+// A simulated node lives for only a few real milliseconds, so a thread that sleeps between its
+// rounds may never wake up. The program then fails the same way every time, because that work is
+// never done. So while a `Lingering` exists, the first multithreaded program that its thread starts
+// is left alone for a second after `init`. This does not affect a program that only responds to its
+// inputs.
 #pragma once
 
 #include <sys/types.h>
@@ -17,7 +18,7 @@ class Lingering {
   Lingering(const Lingering&) = delete;
   Lingering& operator=(const Lingering&) = delete;
 
-  // Pauses if that is due.
+  // Call this after a program's `init`. It pauses if the conditions above hold.
   static void after_init(pid_t program);
 };
 

@@ -1,4 +1,4 @@
-// Which process started which, from /proc.
+// Finds the threads and descendants of a process, from /proc.
 #pragma once
 
 #include <sys/types.h>
@@ -11,19 +11,16 @@
 
 namespace faultrig::live {
 
-// The process tree of this host, from /proc. Reads a file for every process.
-
 std::vector<pid_t> threads_of(pid_t process);
-// These processes and all below them, as far as they can be seen.
+// Returns these processes and all their visible descendants. It may read a file for every process
+// of the host.
 std::map<pid_t, ProcessStat> processes_from(const std::vector<pid_t>& roots);
 
-// The children of a process, from the kernel's lists. It reads some files for each process that it
-// finds, however many others the machine has: on a busy one a look through all of /proc takes
-// seconds, and a simulated run looks often.
-//
-// Source: proc(5), /proc/PID/task/TID/children. A child may be missing while another one ends.
-
-// As processes_from(). Nothing where the kernel keeps no such lists.
+// Like processes_from(), but uses only the kernel's lists of children, and returns nothing if the
+// kernel has none. It reads a few files for each process that it finds, however many others there
+// are. That matters because scanning /proc takes seconds on a busy host, and a simulation does it
+// often.
+// Source: /proc/PID/task/TID/children in proc(5). A child may be missed while another one exits.
 std::optional<std::map<pid_t, ProcessStat>> processes_by_children(const std::vector<pid_t>& roots);
 
 }  // namespace faultrig::live

@@ -1,4 +1,8 @@
-// Keeps stepped programs for reuse, and on the same CPU core as the thread that drives them.
+// A pool of idle stepped programs. Such a program resets its state when it gets `init`, so it can
+// be reused, and a run of ten virtual seconds need not wait for an interpreter to start.
+//
+// A process dies with the thread that started it (PR_SET_PDEATHSIG), and simulations run in
+// short-lived threads, so the pool starts all processes from a thread of its own. Thread-safe.
 #pragma once
 
 #include <sys/types.h>
@@ -18,12 +22,6 @@
 
 namespace faultrig::live {
 
-// A pool of idle programs, ready to be reused. A program of stepped nodes forgets everything when
-// it gets `init`, so a run of ten seconds' virtual time need not wait for an interpreter to start.
-//
-// A process ends with the thread that started it (PR_SET_PDEATHSIG), and simulations run in threads
-// that come and go, so one thread of the pool's own starts them all. Any thread may call.
-
 using ProgramCommand = std::vector<std::string>;  // the program and its arguments
 
 class ProgramPool {
@@ -35,10 +33,11 @@ class ProgramPool {
   ProgramPool& operator=(const ProgramPool&) = delete;
 
   ProgramProcess::Home home() const { return home_; }
-  // One that waits, or a new one. Throws EnvironmentError.
+  // Returns an idle process with this command and environment, or starts a new one. Throws
+  // EnvironmentError.
   std::unique_ptr<ProgramProcess> take(const ProgramCommand& command,
                                        const ProgramEnvironment& environment = {});
-  // One that waits for `init` again.
+  // Puts a process back into the pool. It must be ready for another `init`.
   void give_back(const ProgramCommand& command, const ProgramEnvironment& environment,
                  std::unique_ptr<ProgramProcess> process);
 
@@ -64,15 +63,15 @@ class ProgramPool {
   std::thread starter_;
 };
 
-// Keeps a thread and the programs that it asks on one core of the processor. They take turns, so
-// another core would gain nothing, and to wake somebody there costs more than a step of a node
-// does, in a virtual machine several times as much.
+// Pins a thread and the programs that it drives to one CPU core. They take turns, so a second core
+// would gain nothing. Waking a process on another core costs more than a node's step, and several
+// times more in a VM.
 //
-// A thread that waits for its core longer than it works there shares it with others, and the kernel
-// does not part threads that are bound. It then goes to a core that it picks at random, and its
-// programs follow: soon those who compute are spread over the machine.
+// A thread that waits for its core longer than it runs must be sharing it, and the kernel cannot
+// move pinned threads apart. Such a thread moves to a random core and its programs follow, so the
+// load soon spreads over all cores.
 
-// Belongs to the thread that made it. Without any, a thread is free.
+// Belongs to the thread that created it. A thread that has no SharedCore is not pinned.
 class SharedCore {
  public:
   SharedCore();
@@ -80,13 +79,14 @@ class SharedCore {
   SharedCore(const SharedCore&) = delete;
   SharedCore& operator=(const SharedCore&) = delete;
 
-  // Where the calling thread is, and its programs are to be. Before every question.
+  // Pins or moves the calling thread if needed, and returns the core on which its programs should
+  // run. Call it before every request.
   int now();
 };
 
-// With all that it started. Costs some milliseconds.
+// Pins a program and its descendants to the core. Costs a few milliseconds.
 void move_to_core(pid_t program, int core);
-// Frees the calling thread, which may have been begun by one that is bound.
+// Unpins the calling thread, which may have inherited a core from the thread that started it.
 void leave_shared_core();
 
 }  // namespace faultrig::live

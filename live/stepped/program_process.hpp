@@ -1,11 +1,11 @@
-// A program that is spoken to over its standard input and output, line by line, and waited for as
-// long as it has time: the process below a stepped node.
+// The process behind a stepped node: a program that exchanges lines with us over its standard input
+// and output, under timeouts.
 //
-// Where the kernel allows it, it lives in a PID namespace of its own: whatever it starts ends with
-// it. What it prints on standard error is read along, so that it never waits for us, and its last
-// lines are kept for messages.
-// Writing to one that has ended raises SIGPIPE, which the caller's process must outlive.
-// Cost in a simulation: two system calls for a question and its answer, else three.
+// If the kernel allows it, the program gets its own PID namespace, so whatever it starts dies with
+// it. Its standard error is drained so that it never blocks on us, and the last lines are kept for
+// messages. Writing to a program that has exited raises SIGPIPE, which the calling process must
+// survive.
+// Cost: two system calls for a request and its response in a simulation, and three otherwise.
 #pragma once
 
 #include <sys/types.h>
@@ -26,31 +26,31 @@
 
 namespace faultrig::live {
 
-// What a program does while somebody waits for it: whether it computes, and how much, or sleeps.
-// A busy machine makes every program slow, but it makes none compute more, and none sleep.
-
+// Measures how long a program computes or sleeps while we wait for it. Unlike elapsed time, neither
+// grows when the host is busy.
 class ProgramActivity {
  public:
-  // Looks at the process `program` and all below it. `since_last` is the time since the last look.
-  // Reads a file for every process of the machine, so whoever looks has waited for a while already.
+  // Samples `program` and its descendants. `since_last` is the time since the previous sample. It
+  // may read a file for every process of the host, so call it only after waiting for a while.
   void look(pid_t program, std::chrono::milliseconds since_last);
 
-  // Since the first look, in steps of 10 ms; all its processes together.
+  // Returns the CPU time of all its processes since the first sample, in steps of 10 ms.
   std::chrono::milliseconds computed() const { return computed_; }
-  // For how long none of its threads used a processor, or waited for one or for a disk.
+  // Returns the time during which none of its threads was running or waiting for a CPU or a disk.
   std::chrono::milliseconds slept() const { return slept_; }
 
  private:
-  std::map<pid_t, long long> ticks_;  // with those of children that have ended
+  std::map<pid_t, long long> ticks_;  // CPU time, including that of exited children
   std::chrono::milliseconds computed_{}, slept_{};
   bool has_looked_ = false;
 };
 
-// It ended, or says nothing, or too much; what() says which, with its last words.
+// The program exited, stayed silent or printed too much. what() says which, with the end of its
+// standard error.
 struct ProgramFailure : NodeFailure {
   using NodeFailure::NodeFailure;
 };
-// It runs, but gives no answer.
+// The program is alive but does not respond.
 struct ProgramHangs : ProgramFailure {
   ProgramHangs(Timeouts::Hang how, const std::string& what)
       : ProgramFailure(what, EndCause::too_slow), kind(how) {}
@@ -67,52 +67,53 @@ using ProgramEnvironment = std::map<std::string, std::string>;  // added to our 
 class ProgramProcess {
  public:
   using Clock = std::chrono::steady_clock;
-  // A live node has a log, where standard error goes, and ends with all its processes.
+  // Where the program runs. A live node has a log, which receives standard error, and its processes
+  // all end with it.
   enum class Home { simulation, live_node };
 
-  // `command`: the program, by path or to be found in PATH, and its arguments. Its parent is the
-  // calling thread, with which it ends. In a simulation the caller has WakeUps. Throws
-  // EnvironmentError when it cannot be started.
+  // Starts `command`, whose program is a path or is looked up in PATH. The process dies with the
+  // calling thread. In a simulation, the caller must have a `WakeUps`. Throws EnvironmentError if
+  // it cannot be started.
   explicit ProgramProcess(const std::vector<std::string>& command, Home home = Home::simulation,
                           const ProgramEnvironment& added = {});
   ~ProgramProcess();
   ProgramProcess(const ProgramProcess&) = delete;
   ProgramProcess& operator=(const ProgramProcess&) = delete;
 
-  // Goes to this core of the processor, with all that it started.
+  // Pins the program and its descendants to a CPU core.
   void move_to(int core);
-  // All that follows until the next question is its answer, before which the program may compute
-  // for so long, or sleep. Where neither can be seen, it has some minutes by
-  // the clock. Throws ProgramFailure.
+  // Sends a request. All output until the next request is its response. `timeouts` limits how long
+  // the program may compute or sleep before it responds; if neither can be measured, it gets a few
+  // minutes of real time. Throws ProgramFailure.
   void ask(std::string_view text, TimeoutLimits timeouts);
-  // The next line of the answer, without the newline. It is valid until the next call. Throws
-  // ProgramFailure.
+  // Returns the next line of the response, without its newline. It is valid until the next call.
+  // Throws ProgramFailure.
   std::string_view read_line();
-  // Whether it has said something that nobody has read yet.
+  // Returns whether output has been received but not yet read.
   bool has_more() const { return read_ < received_.size(); }
-  // Waits until it says something; false when it does not by then.
+  // Waits for output. Returns false if there is none by the deadline.
   bool speaks_by(Clock::time_point deadline) const;
-  // Throws ProgramFailure when it has started processes without end: more than any program needs,
-  // or, in a simulation, all that the nodes may have together (RLIMIT_NPROC). Costs at most
-  // a fiftieth of the time.
+  // Throws ProgramFailure if the program forks without bound: it has more processes than any
+  // program needs, or, in a simulation, the nodes have exhausted their shared RLIMIT_NPROC. These
+  // checks take at most 2 % of the time.
   void refuse_forks();
-  // How it ended. Ends it where it has not: then `else_what` is the answer. Throws ProgramFailure
-  // where that was for want of processes, as refuse_forks does.
+  // Returns how the program exited. If it is still running, kills it and reports `else_what`.
+  // Throws ProgramFailure, like `refuse_forks`, if it exited because it ran out of processes.
   ProgramExit how_it_ended(const char* else_what);
 
   pid_t pid() const { return pid_; }
-  // For who goes on with it alone: the ends of its standard input and output, and what was read and
-  // not looked at yet.
+  // For a caller that takes over the I/O: our ends of the program's standard input and output, and
+  // the output that has been received but not yet read.
   int input() const { return input_.get(); }
   int output() const { return output_.get(); }
   std::string take_received();
-  // What it printed on standard error, at most some thousand bytes.
+  // Returns the last few thousand bytes of its standard error.
   const std::string& last_words() const { return last_words_; }
 
  private:
   void refuse_to_use_up_processes();
-  // Until it says something, or can be written to when `wants_to_write`; also when it has waited
-  // for a while. True when there is something to read.
+  // Waits briefly until there is output or, with `wants_to_write`, room for input. Returns true if
+  // there is something to read.
   bool await(bool wants_to_write);
   void refuse_to_wait_longer();
   // Waits for something to read; false when it was interrupted.
@@ -124,23 +125,25 @@ class ProgramProcess {
   pid_t pid_ = -1;
   Home home_;
   bool has_namespace_ = false;
-  int core_ = -1;                     // it was moved to
-  std::uint16_t threads_before_ = 0;  // of the machine, modulo 2^16
-  Clock::time_point next_count_ = Clock::now() + std::chrono::seconds(1);  // of its processes
+  int core_ = -1;                     // the core that it is pinned to; -1 if none
+  std::uint16_t threads_before_ = 0;  // the host's thread count, modulo 2^16
+  // when to count processes
+  Clock::time_point next_count_ = Clock::now() + std::chrono::seconds(1);
   std::uint64_t questions_ = 0;
-  bool may_block_ = false;  // WakeUps interrupt a read, and nothing else needs us meanwhile
+  // a blocking read is safe, since `WakeUps` interrupts it and nothing else needs us
+  bool may_block_ = false;
   Descriptor input_, output_, errors_;
   std::string received_;
-  std::size_t read_ = 0;    // of those, how many bytes were handed out
-  std::size_t looked_ = 0;  // of those, how many are known to have no newline
+  std::size_t read_ = 0;    // the bytes of `received_` already returned
+  std::size_t looked_ = 0;  // the bytes of `received_` known to have no newline
   std::string last_words_;
-  std::string go_crash_;  // from its message on, which a long dump pushes out of the last words
+  std::string go_crash_;  // the start of a Go crash report, which a long dump would push out
 
-  // Since the last question:
+  // These are reset by each request.
   bool was_interrupted_ = false;
   TimeoutLimits timeouts_{};
   std::size_t printed_ = 0, printed_words_ = 0;  // bytes; the latter on standard error
-  Clock::time_point next_look_{};                // at what it does; none before it is waited for
+  Clock::time_point next_look_{};                // the next activity sample; zero until we wait
   std::chrono::milliseconds waited_{};
   ProgramActivity activity_;
 };
@@ -148,10 +151,10 @@ class ProgramProcess {
 // The cause of a Go program's crash. Go prints it first, so the last line of the output has only
 // the outermost frame of some goroutine.
 
-// Where the first line begins that starts with "panic: " or "fatal error: "; npos if there is none.
+// Returns the offset of the first line that starts with "panic: " or "fatal error: ", or npos.
 std::size_t find_go_crash(std::string_view output);
 
-// The message and the innermost frame outside Go's library and the kits:
+// Returns the message and the innermost frame outside Go's library and the kits:
 // "panic: runtime error: index out of range [3] with length 3 at lab/raft/raft.go:70".
 // Empty if the output has no such message followed by a stack.
 std::string summarize_go_crash(std::string_view output);

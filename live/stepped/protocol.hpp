@@ -1,18 +1,18 @@
-// What a program in any language and the runner say to each other when the program is a node: the
-// inputs and effects of harness/node/node.hpp, one JSON object a line.
+// The protocol between faultrig and a stepped node, which is a program in any language. It carries
+// the inputs and effects of harness/node/node.hpp, as one JSON object per line.
 //
-// To the program, a message of the Maelstrom protocol, a timer that fired or a write that is
-// durable, each with the number of the step and what the node's clocks show (nanoseconds):
+// The program receives a Maelstrom message, a timer that has fired or a write that is now durable,
+// each with the step's number and the node's clock readings in nanoseconds:
 //   {"src":"c1","dest":"n1","body":{...},"step":7,"now":..., "wall":...}
 //   {"timer":2,"step":8,...}   {"written":5,"step":9,...}
-// The first line of every life is `init`, which has what the node is to know (`stepped`).
+// The first line after every start of a node is `init`, with the node's settings in `stepped`.
 //
-// From the program its effects, each a line, and then {"done":7}:
+// The program responds with one line for each effect, followed by {"done":7}:
 //   {"src":"n1","dest":"n2","body":{...}}   {"timer":2,"after":50000000}   {"cancel":2}
 //   {"append":"log","text":"...","id":5,"sync":true}   {"replace":"state","text":"...","id":6}
 //   {"event":"raft.become_leader","fields":{"term":4}}
 //
-// Pure. The envelope is that of Maelstrom's doc/protocol.md.
+// This file does no I/O. The envelope is that of Maelstrom's doc/protocol.md.
 #pragma once
 
 #include <cstdint>
@@ -27,15 +27,15 @@
 
 namespace faultrig::live {
 
-// The number of `init`, which is sent in the name of the runner.
+// The message id of `init`, which faultrig itself sends.
 inline constexpr std::int64_t init_number = 1;
 
-// With its newline. `settings` is what only `init` says. The kit for Go finds the fields by their
-// order, so it stays: what happened, then step, now and wall.
+// Encodes an input as a line, including the newline. Only `init` uses `settings`. The Go kit relies
+// on the order of the fields: the event, then step, now and wall.
 std::string to_program(std::uint64_t step, const Clocks& clocks, const Input& input,
                        const NodeSettings& settings);
 
-// The step whose effects are complete.
+// Marks the end of a step's effects.
 struct StepDone {
   std::uint64_t step = 0;
 };
@@ -45,12 +45,12 @@ struct Introduction {
 };
 using ProgramLine = std::variant<Effect, StepDone, Introduction>;
 
-// The program said what is no part of the protocol; what() names it and says what to do.
+// The program's output violates the protocol. what() shows it and suggests a fix.
 struct ProtocolBreach : NodeFailure {
   using NodeFailure::NodeFailure;
 };
 
-// `line` without its newline, from the node `self`. Throws ProtocolBreach.
+// Parses a line, without its newline, that the node `self` has printed. Throws `ProtocolBreach`.
 ProgramLine from_program(std::string_view line, const NodeName& self);
 
 }  // namespace faultrig::live

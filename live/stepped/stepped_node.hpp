@@ -1,14 +1,14 @@
 // A program in any language as a node: the contract of harness/node/node.hpp over its standard
 // input and output (protocol.hpp).
 //
-// Whatever the program does wrong ends the node: `step` throws, and what() says what it was and
-// what the node was doing. A node that ended well gives its process back for the next life.
+// Any misbehavior of the program ends the node: `step` throws, and what() says what happened and
+// what the node was doing. A node that ends cleanly returns its process to the pool.
 //
-// The first node of a simulated cluster is run twice, in two processes that get the same inputs and
-// must have the same effects: a handler that looks at a real clock, chance or what an earlier life
-// left in memory is found at the step where it does, and not by a run that cannot be repeated. The
-// second one lags some steps behind, so that a thread of the program, which goes by real time, does
-// not do the same in both.
+// The first node of a simulated cluster runs in two processes, which get the same inputs and must
+// produce the same effects. So a handler that uses a real clock, randomness or memory from before a
+// restart is caught at that very step, instead of making the run irreproducible. The second
+// process, the twin, lags a few steps behind, so that a background thread that follows real time
+// does not behave the same in both.
 #pragma once
 
 #include <array>
@@ -26,21 +26,22 @@
 
 namespace faultrig::live {
 
-// Finds nodes that keep a simulation busy without end: messages that call forth ever more
-// messages, or timers of no length. In real time the clock would go on; a simulated one waits.
+// Detects nodes that keep a simulation busy forever, with messages that trigger ever more messages
+// or with timers of zero length. Real time would pass meanwhile, but simulated time does not.
 //
-// It counts what nodes are handed and do, never how long that takes, so a seed ends the same way on
-// every machine. The limits are far above what a program comes to that only does its work.
+// It counts inputs and effects, never elapsed time, so a seed ends the same way on every host. The
+// limits are far above what a correct program reaches.
 
-// Watches one life of a node. Belongs to the thread that made it, in which the whole cluster is.
+// Watches one node from its start until it stops. It belongs to the thread that created it, which
+// simulates the whole cluster.
 class StormWatch {
  public:
-  // Among these nodes.
+  // `nodes` are all nodes of the cluster.
   StormWatch(std::vector<NodeName> nodes, NodeTime now);
-  // The next cluster in this thread has had no requests.
+  // Resets this thread's count of client requests, for a new run.
   static void begin_run();
 
-  // After every step: what the node does without end, "" when nothing.
+  // Counts a step. Returns a description of the storm if a limit is exceeded, and otherwise "".
   std::string after(NodeTime now, const Input& input, const Effects& effects);
 
  private:
@@ -48,7 +49,7 @@ class StormWatch {
     std::chrono::milliseconds length;
     std::int64_t max_timers;
     NodeTime began{};
-    std::int64_t timers = 0;  // that fired
+    std::int64_t timers = 0;  // how many have fired in this window
   };
 
   std::string after_timer(NodeTime now);
@@ -57,15 +58,15 @@ class StormWatch {
   std::vector<NodeName> nodes_;
   NodeTime began_;
   std::array<Window, 2> windows_;
-  std::int64_t answers_ = 0;  // messages and writes upon messages of nodes and written files
+  // messages and writes in response to nodes' messages and finished writes
+  std::int64_t answers_ = 0;
 };
 
-// Interrupts the thread that made it some times a second: a `read` that waits then returns with
-// EINTR, and the caller can look whether there is still something to wait for. A `poll` before
-// every `read` would do as well, and cost a node a tenth of its steps.
-//
-// All system calls of the thread that wait may be interrupted.
+// Interrupts a thread several times a second. A blocked `read` then fails with EINTR, and the
+// caller can check whether to keep waiting. A `poll` before every `read` would work too, but would
+// slow a node down by a tenth.
 
+// While this exists, any blocking system call of the thread that created it may be interrupted.
 class WakeUps {
  public:
   WakeUps();
@@ -83,14 +84,15 @@ class SteppedNode final : public Node {
   SteppedNode(const SteppedNode&) = delete;
   SteppedNode& operator=(const SteppedNode&) = delete;
 
-  // Throws UsageError when the program does not say that it can be stepped, else a runtime_error.
+  // Throws UsageError if the program does not declare that it can be stepped, and
+  // std::runtime_error for any other failure.
   void step(const Clocks& clocks, const Input& input, Effects& effects) override;
   std::string describe() const override;
   // A process cannot be copied: throws std::logic_error.
   std::unique_ptr<Node> clone() const override;
 
  private:
-  // What the twin has yet to do, and what it must then say.
+  // An input that the twin has not processed yet, with the output that it must produce.
   struct OwedStep {
     std::string line;
     std::string when;  // "it was handed `read` from c1"
@@ -108,12 +110,12 @@ class SteppedNode final : public Node {
   ProgramCommand command_;
   ProgramEnvironment environment_;
   NodeSettings settings_;
-  std::unique_ptr<ProgramProcess> process_;  // none once it has done something wrong
-  std::unique_ptr<ProgramProcess> twin_;     // of the first node
+  std::unique_ptr<ProgramProcess> process_;  // null after the program has failed
+  std::unique_ptr<ProgramProcess> twin_;     // only the first node has one
   std::vector<OwedStep> owed_;
   std::size_t owed_bytes_ = 0;
-  std::string differs_when_;  // the step of the twin, while it catches up
-  // In a simulation:
+  std::string differs_when_;  // describes the twin's current step, for error messages
+  // These three are set only in a simulation.
   std::optional<StormWatch> storms_;
   std::optional<SharedCore> core_;
   std::optional<WakeUps> wake_ups_;

@@ -1,6 +1,6 @@
-// A target whose nodes are programs spoken to over standard input and output, for a simulation.
+// A simulated target whose nodes are external programs that use standard input and output.
 //
-// The floors above run it like a bundled one; only here processes are started.
+// The higher layers run it like a built-in target; only this folder starts processes.
 #pragma once
 
 #include "harness/node/simulated_target.hpp"
@@ -8,10 +8,10 @@
 
 namespace faultrig::live {
 
-// The target of a manifest with `node.stdio`. All manifests with the same program share one until
-// the process ends. Its `check` starts the program once and lets it take its first step: it throws
-// UsageError when the program cannot be stepped, EnvironmentError when it cannot be started or gets
-// no further.
+// Returns the target for a manifest with `node.stdio`. Manifests with the same program share one,
+// which lives until the process exits. Its `check` starts the program and runs its first step. That
+// throws UsageError if the program cannot be stepped, and EnvironmentError if it fails to start or
+// to finish the step.
 const SimulatedTarget* stepped_target(const TargetManifest& manifest);
 
 }  // namespace faultrig::live

@@ -1,9 +1,10 @@
-// For how long a program may compute, or sleep, before it answers: far more than any needs.
+// How long a stepped program may compute or sleep before it responds. The limits are far above what
+// any program needs.
 //
-// One that hung will most likely do so again: in the next life of the node, in the other nodes and
-// with the next seed. So it gets less from then on, and in the end is not asked at all in this run.
-// What one run shows of computing holds for no other run: there a step may honestly take long,
-// whereas none has a reason to sleep. Any thread may call.
+// A program that has hung will probably hang again: after a restart, on the other nodes and with
+// the next seed. So its limits shrink, and eventually the run stops trying it. The limit on
+// computing is restored for each run, since a step may legitimately take long there. The limit on
+// sleeping is not, since no step has a reason to sleep. Thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -22,7 +23,7 @@ class Timeouts {
  public:
   enum class Hang { sleep, computing };
 
-  // A compiler or a virtual machine has to start, perhaps.
+  // Returns the limits for start-up, which may include starting a compiler or a language's VM.
   TimeoutLimits at_start() const {
     return {std::chrono::seconds(has_slept_ ? 3 : 20), std::chrono::seconds(20)};
   }
@@ -30,9 +31,10 @@ class Timeouts {
     return {has_slept_ ? std::chrono::milliseconds(500) : std::chrono::seconds(10),
             std::chrono::seconds(has_computed_ ? 2 : 10)};
   }
+  // Returns whether the program has hung so often that this run should stop trying it.
   bool has_ended() const { return hangs_in_a_row_ >= max_in_a_row; }
 
-  // Every seed gets a chance.
+  // Call this at the start of a run, so that every seed gets at least two attempts.
   void begin_run() {
     has_computed_ = false;
     hangs_in_a_row_ = std::min(hangs_in_a_row_.load(), max_in_a_row - chances_of_a_run);
@@ -49,7 +51,7 @@ class Timeouts {
   }
   void note_good_end() { hangs_in_a_row_ = 0; }
 
-  static constexpr int max_in_a_row = 6;  // lives of nodes
+  static constexpr int max_in_a_row = 6;  // consecutive starts of nodes that ended in a hang
 
  private:
   static constexpr int chances_of_a_run = 2;
