@@ -1,4 +1,4 @@
-// The owner of a file descriptor, by the name that the live shell knows it by.
+// Makes Descriptor, the owner of a file descriptor, available in the namespace `live`.
 #pragma once
 
 #include "harness/descriptor.hpp"

@@ -1,5 +1,6 @@
-// Settings of one network device and of the namespace around it, by ioctl and /proc/sys/net, which
-// both act on the calling thread's namespace. All throw EnvironmentError naming the machine.
+// Configures a network device and its namespace through ioctl and /proc/sys/net, which both act on
+// the calling thread's namespace. Failures throw an EnvironmentError that names the host
+// (`machine`).
 #pragma once
 
 #include <array>
@@ -16,11 +17,13 @@ class Device {
 
   void set_address(Ipv4 address, Ipv4 netmask);
   void set_mtu(int bytes);
-  // As far as allowed: in a user namespace the kernel keeps its own choice (500 for TUN).
+  // Best effort: in a user namespace the kernel keeps its default (500 for TUN).
   void set_queue_length(int packets);
-  // Checksums finished by the kernel, no packets joined or split by the device.
+  // Makes the kernel complete checksums itself, and keeps the device from merging or splitting
+  // packets.
   void turn_offloads_off();
-  // Up; `resolves_neighbours` false: no ARP, every packet leaves with the device's own address.
+  // Brings the device up. Without `resolves_neighbours` it uses no ARP, and every packet is sent to
+  // the device's own hardware address.
   void bring_up(bool resolves_neighbours);
   // Sends packets for that network through this device, which must be up.
   void add_route(Ipv4 network, Ipv4 netmask);
@@ -32,9 +35,9 @@ class Device {
   std::string machine_;
 };
 
-// No IPv6 (we carry IPv4 only, and autoconfiguration would chatter), and TCP retransmits at least
-// once a second, so that connections recover soon after a partition. Settings that this kernel does
-// not know, or does not let us change, stay as they are: neither is needed for correctness.
+// Disables IPv6, since we carry only IPv4 and autoconfiguration would add traffic. Makes TCP
+// retransmit at least once a second, so that connections recover soon after a partition. Neither is
+// needed for correctness, so a setting that the kernel lacks or protects is skipped.
 void tune_namespace();
 
 }  // namespace faultrig::live

@@ -1,6 +1,6 @@
-// The kernel's TCP timers keep real time, so under a fast clock they would seem very slow. These
-// two can be changed for a route; the switch makes up for the third, that of a SYN
-// (forwarding.hpp).
+// Adapts TCP to a fast clock, under which the kernel's real-time timers would seem very slow. The
+// timers for retransmissions and delayed ACKs can be changed for a route. The one for SYNs cannot,
+// so the switch resends those itself (forwarding.hpp).
 #pragma once
 
 #include <string>

@@ -1,15 +1,15 @@
-// What becomes of a packet: the rules, counters and delay line of every directed link. Pure:
-// packets and the time are handed in, packets come out through PacketOutput, so all of it is tested
-// without a device, a thread or a clock.
+// The switch's forwarding logic: the rule, counters and delay queue of every directed link. It does
+// no I/O. Packets and the time are passed in, and packets leave through PacketOutput, so it can be
+// tested without a device, a thread or a clock.
 //
-// Order on a link is kept unless the rule says otherwise: release times never decrease, and what
-// was jammed leaves before what came later. When a rule changes, packets already on the wire
-// follow:
+// A link keeps packets in order unless its rule says otherwise: release times never decrease, and
+// jammed packets leave before later ones. A new rule also applies to the packets in flight:
 //   drop, reject  they are lost, as on a cable that is cut (dropped_by_cut)
 //   jam           they are held with the rest
 //   none          they leave in order and no later than the new rule would let them
-// so heal() empties the wire at once. Cost: a hash look-up for a clear link; a heap of everything
-// that waits otherwise, searched through only when a rule changes.
+// So heal() delivers them all at once.
+// Cost: a hash look-up on a healthy link. Delayed packets wait in one heap, which is searched only
+// when a rule changes.
 #pragma once
 
 #include <chrono>
@@ -29,13 +29,13 @@
 
 namespace faultrig::live {
 
-// Since any fixed moment.
+// A point in time, measured from an arbitrary origin.
 using Instant = std::chrono::nanoseconds;
 
-// One packet at one machine's device, for captures.
+// A packet that one host has sent or received, for the packet capture.
 struct Sighting {
   PortId machine;
-  bool sent;  // by the machine; otherwise received
+  bool sent;  // true if the host sent it, false if it received it
   std::span<const std::byte> packet;
   std::string comment;  // what was done to it; may be empty
 };
@@ -43,9 +43,9 @@ struct Sighting {
 class PacketOutput {
  public:
   virtual ~PacketOutput() = default;
-  // False when the device's queue is full.
+  // Delivers a packet to a host. Returns false if its device's queue is full.
   virtual bool deliver(PortId to, std::span<const std::byte> packet) = 0;
-  // Sightings are made only while someone watches: they cost an allocation each.
+  // Returns whether `see` should be called for every packet, which costs an allocation each.
   virtual bool watches() const { return false; }
   virtual void see(const Sighting&) {}
 };
@@ -58,6 +58,7 @@ class Forwarding {
   Forwarding(std::uint64_t seed, PacketOutput& output, int syn_retries = 0)
       : seed_(seed), output_(output), syn_retries_(syn_retries) {}
 
+  // Adds a host. With `hears_groups`, it receives multicast and broadcast packets.
   PortId add_port(std::string name, Ipv4 address, bool hears_groups = true);
   const std::string& name(PortId port) const { return names_.at(port); }
   std::size_t ports() const { return names_.size(); }
@@ -66,17 +67,17 @@ class Forwarding {
   void heal(Instant now);
   const LinkRule& rule(PortId from, PortId to) const { return link(from, to).rule; }
   const LinkCounters& counters(PortId from, PortId to) const { return link(from, to).counters; }
-  // When the link has lost replies since the last call.
+  // Returns the times at which the link has lost replies since the last call.
   std::vector<Instant> take_lost_replies(PortId from, PortId to) {
     return std::exchange(links_.at(from).at(to).lost_replies, {});
   }
 
-  // Takes a packet that machine `from` sent. The bytes may be changed (corruption) and are not
-  // kept. `now` never decreases from call to call.
+  // Forwards a packet that the host `from` has sent. Corruption may modify the bytes, but no
+  // reference to them is kept. `now` must never decrease from call to call.
   void accept(PortId from, std::span<std::byte> packet, Instant now);
-  // Sends what is due.
+  // Delivers the delayed packets whose time has come.
   void release_due(Instant now);
-  // When release_due has something to do next.
+  // Returns when release_due next has work, or nothing if it has none.
   std::optional<Instant> next_due() const;
 
  private:
@@ -91,17 +92,17 @@ class Forwarding {
   struct Link {
     LinkRule rule;
     LinkCounters counters;
-    bool clear = true;  // rule.is_clear(), not computed per packet
+    bool clear = true;  // caches rule.is_clear()
     std::size_t waiting_bytes = 0;
-    Instant last_release{};  // no packet in order may leave before
-    Instant line_free{};     // when the rate limit has sent all it took
+    Instant last_release{};  // an in-order packet may not leave before this
+    Instant line_free{};     // when the rate limiter will have sent its backlog
     std::deque<Waiting> jam;
     std::set<std::uint32_t> silenced;  // the ports of connections that have lost a reply
     std::vector<Instant> lost_replies;
   };
   struct LostSyn {
     Waiting syn;
-    int retries = 0;  // that are left
+    int retries = 0;  // how many are left
   };
   struct LaterDue {
     bool operator()(const Waiting& a, const Waiting& b) const {

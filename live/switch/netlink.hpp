@@ -1,5 +1,5 @@
-// What only rtnetlink (rtnetlink(7)) can do for us: make a veth pair whose ends are born in two
-// namespaces, and speak of queueing disciplines. Everything else about a device is set by ioctl.
+// Builds and sends netlink messages, for what only rtnetlink(7) can do: creating a veth pair across
+// two namespaces, and configuring queueing disciplines. Other device settings use ioctl.
 #pragma once
 
 #include <linux/netlink.h>
@@ -13,10 +13,11 @@
 
 namespace faultrig::live {
 
-// Sends one request, in the calling thread's network namespace, and waits for the kernel's answer,
-// which comes at once. 0 or the errno of the request.
+// Sends one request in the calling thread's network namespace, and waits for the kernel's immediate
+// response. Returns 0 or an errno.
 int ask_kernel(std::span<const std::byte> request);
-// The same for a request that is answered by one message of this type; its head is copied out.
+// The same for a request whose response is one message of this `type`. Copies its first `size`
+// bytes to `head`.
 int ask_kernel(std::span<const std::byte> request, std::uint16_t type, void* head,
                std::size_t size);
 
@@ -25,9 +26,8 @@ int ask_kernel(std::span<const std::byte> request, std::uint16_t type, void* hea
 void make_veth_pair(const std::string& near, const std::string& far, int far_namespace,
                     const std::string& machine);
 
-// A netlink message under construction (netlink(7)): headers and attributes, each padded to 4
-// bytes; an attribute that holds others gets its length when it is closed.
-
+// Builds a netlink message (netlink(7)) from headers and attributes, each padded to 4 bytes. A
+// nested attribute gets its length when it is closed.
 class NetlinkMessage {
  public:
   NetlinkMessage(std::uint16_t type, std::uint16_t flags, std::uint32_t sequence = 0) {

@@ -1,7 +1,6 @@
-// What the switch must know of IPv4 (RFC 791), TCP (RFC 9293, 3.5.2 for resets) and ICMP (RFC 792,
-// RFC 1122 3.2.2): where a packet goes, how to refuse it politely, and how to spoil it. Everything
-// is a function of bytes; header checksums are computed in full each time, since only refusals need
-// it.
+// Parses, rejects and corrupts packets for the switch. These are pure functions of the bytes.
+// Header checksums are always computed in full, since only rejections need them.
+// Sources: IPv4 (RFC 791), TCP (RFC 9293, 3.5.2 for resets), ICMP (RFC 792, RFC 1122 3.2.2).
 #pragma once
 
 #include <cstddef>
@@ -23,7 +22,7 @@ struct Ipv4Header {
   Ipv4 destination;
 };
 
-// Nothing when the bytes are not a whole IPv4 packet.
+// Returns nothing if the bytes are not a complete IPv4 packet.
 std::optional<Ipv4Header> parse_ipv4(std::span<const std::byte> packet);
 
 // Whether it is multicast, or a broadcast to all hosts or to the sender's network.
@@ -35,9 +34,9 @@ bool is_tcp_syn(std::span<const std::byte> packet);
 // The Internet checksum (RFC 1071) of `bytes`, to which `initial` (a sum of 16-bit words) is added.
 std::uint16_t internet_checksum(std::span<const std::byte> bytes, std::uint32_t initial = 0);
 
-// The packet that tells the sender of `packet` that it is refused, in the name of its destination:
-// a TCP reset, else ICMP "communication administratively prohibited". Nothing where an answer is
-// forbidden: to a reset, an ICMP error, a later fragment or a packet for a group.
+// Builds the packet with which the destination would reject `packet`: a reset for TCP, and
+// otherwise ICMP "communication administratively prohibited". Returns nothing where a response is
+// forbidden: for a reset, an ICMP error, a later fragment, a multicast or a broadcast.
 std::optional<std::vector<std::byte>> refusal_of(std::span<const std::byte> packet);
 
 struct TcpSegment {
@@ -45,13 +44,14 @@ struct TcpSegment {
   bool opens;           // SYN
   bool has_data;
 };
-// Nothing for another protocol, a later fragment or a truncated header.
+// Returns nothing for another protocol, a later fragment or a truncated header.
 std::optional<TcpSegment> parse_tcp(std::span<const std::byte> packet);
-// The reset that the sender of this segment could have sent instead. Requires parse_tcp(packet).
+// Builds the reset that the sender of this segment could have sent instead. parse_tcp must accept
+// the packet.
 std::vector<std::byte> reset_in_place_of(std::span<const std::byte> packet);
 
-// Flips one bit behind the IP header and leaves the checksum as it was, so that the receiver's
-// kernel finds out. False when there is nothing behind the header.
+// Flips one bit after the IP header without updating the checksum, so that the receiver's kernel
+// detects it. Returns false if there is no payload.
 bool flip_payload_bit(std::span<std::byte> packet, std::uint64_t bit);
 
 }  // namespace faultrig::live

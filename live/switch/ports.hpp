@@ -14,11 +14,11 @@
 
 namespace faultrig::live {
 
-// Name of the machine's own device, as on a real one.
+// The name of a host's network device, as on a real host.
 inline constexpr const char* device_name = "eth0";
 inline constexpr int device_mtu = 1500;
 
-// Each makes the machine's device inside `space`, without address and down. Throws
+// Each creates the host's device inside `space`, still down and without an address. Both throw
 // EnvironmentError.
 std::unique_ptr<Port> make_tun_port(const NetworkNamespace& space, const std::string& machine);
 std::unique_ptr<Port> make_packet_port(const NetworkNamespace& space, const std::string& machine);
