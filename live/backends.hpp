@@ -1,4 +1,4 @@
-// The backends that run real processes: one plain table, for whoever picks, lists or makes one.
+// The table of the backends that run real processes.
 #pragma once
 
 #include <filesystem>
@@ -23,15 +23,15 @@ struct ClusterParts {
   const TargetManifest& manifest;
   const RunFolder& folder;
   const std::filesystem::path& programs;  // what {bin} stands for
-  UndoJournal& journal;                   // told of everything outside the folder before it is made
+  UndoJournal& journal;  // records everything outside the folder before it is created
   std::function<bool()> is_cancelled = [] { return false; };  // ends long waits early
 };
 
-// What a plan says of the backend it names, understood.
+// A backend whose options have been read from a plan.
 struct ReadyBackend {
-  // Machines and network are up when it returns; no node runs yet.
+  // Creates the cluster. Its hosts and network are then up, but no node is running yet.
   std::function<std::unique_ptr<LiveCluster>(const ClusterParts& parts)> make;
-  std::optional<int> machines = {};  // how many nodes they can take; nothing: as many as wanted
+  std::optional<int> machines = {};  // the maximum number of nodes; nullopt if unlimited
   // Set if the plan asks for a dry run, which prints what `make` would create.
   std::function<void()> dry_run = nullptr;
 };
@@ -39,25 +39,29 @@ struct ReadyBackend {
 struct Backend {
   std::string name;  // as in `--backend` and in harness/backend_traits.hpp
   std::string summary;
-  // Runs inside run_in_sandbox, which ends with everything in it.
+  // Whether it runs inside `run_in_sandbox`, whose end kills everything in it.
   bool is_sandboxed;
-  // Why no cluster of it can do that, and what would make it possible; empty when some can.
+  // Returns why the backend never supports a capability, with a remedy, or an empty string if some
+  // of its clusters do.
   std::string (*cannot)(Capability capability);
-  // The same for some of its clusters only, said with which; nullptr: all are alike.
+  // Returns which of its clusters lack a capability that others have, and why. Null if all are
+  // alike.
   std::string (*sometimes_cannot)(Capability capability) = nullptr;
-  // Throws UsageError for what is wrong in the plan's table of that name, whichever backend runs.
+  // Throws UsageError for a mistake in the plan's table for this backend, whichever backend is
+  // selected.
   void (*check_options)(const RunPlan& plan);
-  // Throws UsageError for what is wrong in that table or missing, where this backend is to run.
+  // Reads that table when this backend is selected. Throws UsageError for a wrong or missing
+  // setting.
   ReadyBackend (*read)(const RunPlan& plan);
-  // What the machine offers it, beside what probe_machine tries, by doing. May be nullptr.
+  // Tests what the backend needs from this host, beyond what `probe_machine` tests. May be null.
   std::vector<Probe> (*probe)(const std::filesystem::path& programs) = nullptr;
-  // Removes what dead runs left outside this machine's namespaces; a line about each thing. May be
-  // nullptr: nothing is ever left. `runs` holds the run folders.
+  // Removes what dead runs have left outside this host's namespaces, and returns a line for each
+  // item. `runs` holds the run folders. Null if the backend never leaves anything.
   std::vector<std::string> (*clean)(const std::filesystem::path& runs) = nullptr;
 };
 
 const std::vector<Backend>& backends();
-// nullptr when there is none of that name.
+// Returns nullptr if no backend has that name.
 const Backend* find_backend(const std::string& name);
 
 }  // namespace faultrig::live

@@ -1,5 +1,5 @@
-// Where the live driver gets its client sockets: on a client machine inside the run's network, so
-// that client links can be cut as well.
+// The interfaces of a live cluster and of the network through which its clients reach it. Client
+// sockets are opened on client hosts inside the run's network, so that their links can be cut too.
 #pragma once
 
 #include <cstdint>
@@ -12,28 +12,28 @@
 namespace faultrig::live {
 
 struct NodeAddress {
-  std::string ip;  // dotted
+  std::string ip;  // "10.77.1.1"
   std::uint16_t port;
 };
 
 class ClientNetwork {
  public:
   virtual ~ClientNetwork() = default;
-  // A new non-blocking TCP socket on client machine number `worker` modulo their count. The caller
-  // owns the descriptor. Throws EnvironmentError.
+  // Returns a new non-blocking TCP socket on client host number `worker` modulo the number of
+  // client hosts. The caller owns the descriptor. Throws EnvironmentError.
   virtual int open_client_socket(int worker) = 0;
   virtual NodeAddress address_of(const std::string& node) const = 0;
-  // Clients measure their timeouts by it.
+  // Returns the clock by which clients measure their timeouts.
   virtual const RunClock& run_clock() const {
     static constexpr RunClock normal;
     return normal;
   }
-  // What goes before the command of a client program, so that it follows a fast clock.
+  // Returns the command prefix that makes a client program follow a fast clock.
   virtual std::vector<std::string> client_launcher() const { return {}; }
   // Whether a node has lost its address during the run, as a deleted pod does.
   virtual bool has_replaced_nodes() const { return false; }
-  // The network namespace of that client machine, a descriptor that lives as long as the network;
-  // -1: clients are in ours.
+  // Returns a descriptor of the network namespace of `worker`'s client host, which lives as long as
+  // the network, or -1 if clients use our own namespace.
   virtual int client_space(int worker) const {
     (void)worker;
     return -1;
@@ -41,7 +41,6 @@ class ClientNetwork {
 };
 
 // A cluster of real processes, together with the network over which its clients reach it.
-
 class LiveCluster : public Cluster, public ClusterDiagnostics, public ClientNetwork {
  public:
   // The name that the node's platform knows it by, such as "pod db-0"; empty if there is none.

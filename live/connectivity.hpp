@@ -1,4 +1,4 @@
-// Measures who reaches whom: connections over many pairs of machines at once.
+// Measures which hosts can connect to which, for many pairs at once.
 #pragma once
 
 #include <chrono>
@@ -15,8 +15,8 @@ namespace faultrig::live {
 struct ProbePair {
   std::string from;
   std::string to;
-  const NetworkNamespace* space;  // of `from`; nullptr: where we are
-  NodeAddress address;            // of `to`
+  const NetworkNamespace* space;  // the network namespace of `from`; null for our own
+  NodeAddress address;            // the address of `to`
 };
 
 // Opens a TCP connection over every pair and waits for all of them together, `timeout` at most (a
@@ -24,7 +24,7 @@ struct ProbePair {
 Connectivity measure_connectivity(const std::vector<ProbePair>& pairs,
                                   std::chrono::milliseconds timeout);
 
-// A client's non-blocking TCP socket, where we are. Throws EnvironmentError.
+// Opens a non-blocking TCP socket in the current network namespace. Throws EnvironmentError.
 Descriptor open_socket_here();
 
 }  // namespace faultrig::live

@@ -14,12 +14,12 @@
 
 namespace faultrig::live {
 
-// `network` must outlive the driver. `timeout` is that of one request, connecting included.
+// `network` must outlive the driver. `timeout` applies to each request, including the time to
+// connect.
 std::unique_ptr<Driver> make_live_driver(ClientNetwork& network, std::chrono::milliseconds timeout,
                                          ClientMaker maker);
 
 // Finds the node that an error reply names as the leader, in its field `leader`.
-// Implemented in leader_hint.cpp.
 
 // The field may hold a node's name or address, with or without a port, or a URL. Systems often name
 // the port of their peers, so the port matters only if nodes share an address. Returns an empty

@@ -1,5 +1,5 @@
-// One logical client as the live driver sees it, whatever it speaks with its node: a request in the
-// bodies of the workloads goes in, the body of the answer comes out, or why there is none.
+// The live driver's interface to one logical client, whatever its protocol. It takes a request body
+// in the workload's format, and produces a response body or a failure.
 //
 // No client ever sends a request twice.
 #pragma once
@@ -23,11 +23,11 @@ struct RpcFailure {
   TransportFailure failure;
   std::string detail;
 };
-// The node sent something that is no answer; the text is shown in `what`.
+// The node sent something that is not a valid response; `what` shows it.
 struct RpcMalformed {
   std::string what;
 };
-// The body of the answer, or why there is none.
+// The body of the response, or why there is none.
 using RpcResult = std::variant<Value, RpcFailure, RpcMalformed>;
 
 class NodeClient {
@@ -35,20 +35,21 @@ class NodeClient {
   using Done = std::function<void(const RpcResult&)>;
 
   virtual ~NodeClient() = default;
-  // Sends `body` (a map) to the node under the name c<process>. `done` is called once, from the
-  // loop or before this returns, unless disconnect() comes first. Requires that no request is in
-  // flight. Throws EnvironmentError when the machine refuses what it takes to send anything.
+  // Sends `body` (a map) to the node, as client c<process>. `done` is called once, from the event
+  // loop or before this returns, unless disconnect() comes first. No other request may be in
+  // flight. Throws EnvironmentError if the host lacks the resources to send it.
   virtual void call(ProcessId process, const std::string& node, const Value& body, Done done) = 0;
   // Drops the connection; a request in flight is forgotten.
   virtual void disconnect() = 0;
-  // The node to which the last request went, from `done` on; empty: the one that was named.
+  // Returns the node that the last request actually went to, or an empty string if it was the one
+  // passed to `call`. Valid once `done` is called.
   virtual std::string server() const { return ""; }
-  // Whether the first answer takes long, as that of a program that has to be started.
+  // Returns whether the first response is slow, for example because a client program has to start.
   virtual bool starts_slowly() const { return false; }
 };
 
-// Where a client lives. `worker` chooses the client machine; `timeout` is that of one request,
-// connecting included.
+// What a client needs from its driver. `worker` selects the client host. `timeout` applies to each
+// request, including the time to connect.
 struct ClientPlace {
   boost::asio::io_context& loop;
   ClientNetwork& network;

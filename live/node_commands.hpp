@@ -1,4 +1,5 @@
-// From manifest and plan to the exact program of each node: placeholders, options, planted bugs.
+// Builds each node's exact command from the manifest and the plan, filling in placeholders, options
+// and planted bugs.
 #pragma once
 
 #include <filesystem>
@@ -15,7 +16,7 @@
 
 namespace faultrig::live {
 
-// Where one node lives. All paths absolute.
+// A node's name, address and folder. All paths are absolute.
 struct NodePlace {
   std::string name;
   NodeAddress address;
@@ -26,15 +27,15 @@ struct NodePlace {
   std::filesystem::path log() const { return folder / "log.txt"; }
 };
 
-// The programs of all nodes in order, without descriptors. {seed} is a function of the run's seed
-// and the node, so that programs which only use it as given do not all draw the same numbers.
-// Throws UsageError for unknown placeholders, options, bugs and nodes.
+// Returns the programs of all nodes, in order and with their descriptors unset. {seed} is derived
+// from the run's seed and the node, so that programs that use it directly do not all draw the same
+// numbers. Throws UsageError for unknown placeholders, options, bugs and nodes.
 std::vector<NodeProgram> node_programs(const RunPlan& plan, const TargetManifest& manifest,
                                        const std::vector<NodePlace>& places,
                                        const std::filesystem::path& programs);
 
-// In the same order, the programs that tell the system that these nodes join or leave it, each run
-// on the machine of its node (live/node/member_order.hpp).
+// Returns, for each node in order, the program that announces its joining or leaving to the system.
+// It runs on that node's host (live/node/member_order.hpp).
 std::vector<NodeProgram> member_programs(const RunPlan& plan, const TargetManifest& manifest,
                                          const std::vector<NodePlace>& places,
                                          const std::filesystem::path& programs,
@@ -51,30 +52,32 @@ NodeProgram removal_program(const RunPlan& plan, const TargetManifest& manifest,
                             const std::filesystem::path& programs, const NodePlace& node,
                             const NodePlace& other);
 
-// An option's value as a command line has it: text as it is, all else as JSON.
+// Formats an option's value for a command line: a string as it is, anything else as JSON.
 std::string word_of(const Value& value);
 
 // The LD_LIBRARY_PATH of programs that are unpacked in this folder; empty if they need none.
 std::string library_path(const std::filesystem::path& packages);
 
-// The programs outside this folder to which its links in programs/ lead.
+// Returns the programs outside `packages` that the links in its programs/ folder point to.
 std::vector<std::filesystem::path> programs_on_host(const std::filesystem::path& packages);
 
-// What {NAME} stands for on every node and client: the target's options, and {packages}. Throws
-// UsageError for an option of the plan that the target does not have.
+// Returns the placeholder values shared by all nodes and clients: the target's options, and
+// {packages}. Throws UsageError if the plan sets an option that the target does not have.
 std::map<std::string, std::string> option_values(const RunPlan& plan,
                                                  const TargetManifest& manifest);
 
-// What {peers:FORM}, {others:FORM} and {address:NODE} stand for, on the node `self` or for whoever
-// asks it; nothing for other names. Throws UsageError for a node that there is not.
+// Expands {peers:FORM}, {others:FORM} or {address:NODE} for the node `self` or a client of it.
+// Returns nothing for other names. Throws UsageError for an unknown node.
 std::optional<std::string> formed_value(const std::string& name, const std::string& form,
                                         const std::vector<NodePlace>& places,
                                         const std::string& self);
 
-// Whether the manifest asks for more on a node than one program: see live/runner.
+// Returns whether a node is more than a single program, and so needs the supervisor of
+// live/node/node_life.hpp.
 bool has_life(const TargetManifest& manifest);
 
-// The file that exec would find; without a slash along PATH. Empty: none.
+// Returns the file that exec would run, or an empty string. A name without a slash is looked up in
+// PATH.
 std::string find_program(const std::string& name);
 
 // Throws EnvironmentError when the program is missing or not executable, naming the manifest.

@@ -1,8 +1,8 @@
-// What the clusters have in common whose nodes run on this machine and hang on its switch: names,
-// addresses, links, client sockets, the probe, clocks, disks and traces, and so what they can do.
-// How a node runs is left to the backend.
+// The base class of the clusters whose nodes run on this host and are attached to its switch. It
+// provides names, addresses, links, client sockets, the connectivity probe, clocks, disks and
+// traces, and so determines which faults they support. A subclass decides how a node runs.
 //
-// Address of node nK is 10.77.1.K, of client machine cK 10.77.2.K.
+// Node nK has the address 10.77.1.K, and client host cK has 10.77.2.K.
 #pragma once
 
 #include <map>
@@ -23,7 +23,8 @@
 
 namespace faultrig::live {
 
-// Why no such cluster can do it and what would make it possible; empty when they can.
+// Returns why clusters on the switch do not support the capability, with a remedy, or an empty
+// string if they do.
 std::string switched_cannot(Capability capability);
 
 class SwitchedCluster : public LiveCluster,
@@ -103,29 +104,30 @@ class SwitchedCluster : public LiveCluster,
   NodeAddress address_of(const std::string& node) const override;
 
  protected:
-  // plan.nodes nodes n1..., and as many client machines c1..., none of them attached.
+  // Defines `plan.nodes` nodes n1, n2 ... and as many client hosts c1, c2 ..., none of them
+  // attached yet.
   SwitchedCluster(const RunPlan& plan, int port_of_nodes);
 
   // Gives a node or a client host another address, before it is attached.
   void set_address(const std::string& name, Ipv4 address) { addresses_.at(name) = address; }
   // Gives a node another port than the others have.
   void set_port(const NodeName& node, int port) { ports_[node] = static_cast<std::uint16_t>(port); }
-  // Joins a machine of that name to the switch by a device in its namespace.
+  // Connects a node or client host to the switch, through a new device in its namespace.
   void attach(const std::string& name, NetworkNamespace space, PortKind kind = PortKind::automatic);
-  // Once all are attached: the switch gets its thread.
+  // Starts the switch's thread. Call it when all hosts are attached.
   void start_switch(const RunPlan& plan, const RunFolder& folder);
 
   // Whether /proc shows only the processes of this run.
   virtual bool is_sandboxed() const { return false; }
-  // The addresses of all machines.
+  // Returns the addresses of all nodes and client hosts.
   const std::map<std::string, Ipv4>& addresses() const { return addresses_; }
   const NetworkNamespace& space_of(const std::string& name) const { return machine(name).space; }
-  // Filled by the backend, only where the plan has faults of them.
+  // The subclass fills these in, but only if the plan has faults that need them.
   NodeClocks& node_clocks() { return clocks_; }
   NodeDisks& node_disks() { return disks_; }
-  // What the node writes: its trace is read, its log kept within bounds.
+  // Starts reading the node's trace and limiting the size of its log.
   void follow(const NodePlace& place);
-  // The name itself; UsageError when there is no such node.
+  // Returns `node`, or throws UsageError if there is no such node.
   const NodeName& known(const NodeName& node) const;
 
  private:
@@ -150,8 +152,8 @@ class SwitchedCluster : public LiveCluster,
   Switch switch_;
 };
 
-// Many clients and machines need more descriptors than the usual soft limit of 1024. Call when the
-// processes that are to keep the old limit have been forked.
+// Raises the soft limit on open files, since many clients and hosts need more than the usual 1024.
+// Call it after forking the processes that should keep the old limit.
 void raise_descriptor_limit();
 
 }  // namespace faultrig::live

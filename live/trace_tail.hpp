@@ -1,7 +1,8 @@
-// Follows the trace file of one node while it is written: whole lines only, each once.
+// Follows a node's trace file as it grows, and reads each complete line once.
 //
-// The program is killed at any instant, so the last line may be half there, and a restarted program
-// may go on in the middle of it; what is not a JSON object with an `event` is passed over.
+// The program can be killed at any moment, so the last line may be incomplete, and a restarted
+// program may continue in the middle of it. Lines that are not a JSON object with an `event` are
+// skipped.
 #pragma once
 
 #include <filesystem>
@@ -16,8 +17,8 @@ namespace faultrig::live {
 class TraceTail {
  public:
   TraceTail(NodeName node, std::filesystem::path file);
-  // Appends the events of the lines that were completed since the last call. A file that has become
-  // shorter was begun anew and is read from its start.
+  // Appends the events of the lines that were completed since the last call. A file that has shrunk
+  // is read from the start again.
   void read(std::vector<TraceEvent>& events);
 
  private:
