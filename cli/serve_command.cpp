@@ -19,7 +19,7 @@
 #include "cli/commands.hpp"
 #include "cli/runs_site.hpp"
 #include "harness/errors.hpp"
-#include "live/host/programs.hpp"
+#include "live/host/child_command.hpp"
 #include "live/http/web_server.hpp"
 #include "reports/page/runs_page.hpp"
 #include "runner/interruption.hpp"

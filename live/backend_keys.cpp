@@ -1,7 +1,7 @@
 #include "live/backend_keys.hpp"
 
 #include "harness/plan/clock_speed.hpp"
-#include "live/kubernetes/pod_node.hpp"
+#include "live/kubernetes/pod_actions.hpp"
 #include "live/ssh/hosts.hpp"
 
 namespace faultrig::declared {

@@ -1,4 +1,4 @@
-#include "live/live_driver.hpp"
+#include "live/leader_hint.hpp"
 
 #include <string_view>
 

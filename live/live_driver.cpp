@@ -9,6 +9,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "live/leader_hint.hpp"
+
 namespace faultrig::live {
 namespace {
 

@@ -7,7 +7,7 @@
 
 #include "harness/errors.hpp"
 #include "harness/random.hpp"
-#include "live/host/programs.hpp"
+#include "live/host/child_command.hpp"
 #include "live/node_commands.hpp"
 #include "runner/bundled.hpp"
 

@@ -19,18 +19,12 @@
 // ptrace(2), getauxval(3), vdso(7).
 #pragma once
 
-#include <sys/types.h>
-#include <sys/user.h>
-
-#include <csignal>
-#include <cstdint>
 #include <functional>
-#include <stdexcept>
 #include <string>
-#include <vector>
 
 #include "live/clock/elf_image.hpp"
 #include "live/clock/node_clock.hpp"
+#include "live/clock/tracee.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -53,70 +47,6 @@ struct ExecFilter {
 // only if the kernel demands it. It does not allocate, so it is safe between fork and exec. Defined
 // in exec_filter.cpp.
 ExecFilter install_exec_filter();
-
-// Traces a thread during its exec, to run system calls in it and change its auxiliary vector.
-//
-// The calls use a `syscall` instruction in the thread's own vDSO, with all signals blocked. A
-// signal that cannot be blocked (SIGSTOP) is sent again at the end. Attaching succeeds only on
-// x86-64.
-// Source: ptrace(2).
-
-// Thrown if the traced thread has exited or been killed. No cleanup is needed.
-struct TraceeGone : std::runtime_error {
-  TraceeGone() : std::runtime_error("the traced thread has ended") {}
-};
-
-class Tracee {
- public:
-  // Called for every process that exits while we wait for the thread, including its own.
-  using Ended = std::function<void(pid_t, int status)>;
-
-  // Attaches to `thread` of `process` with PTRACE_SEIZE. If that fails, is_seized() returns false
-  // and why_not() returns the reason.
-  Tracee(pid_t thread, pid_t process, Ended ended);
-  bool is_seized() const { return error_ == 0; }
-  std::string why_not() const;
-
-  // Asks the thread to stop before it next enters user code. Call it once, before the functions
-  // below.
-  void interrupt();
-  // Waits until the thread has stopped, and leaves it stopped. Returns whether it has executed a
-  // new program since we attached. The functions below require a stopped thread.
-  bool hold();
-
-  // Runs a system call in the thread and returns the result, which is negative on error.
-  // `instruction` is the address of a `syscall` instruction in the thread's memory.
-  std::int64_t call(std::uint64_t instruction, std::int64_t number,
-                    const std::vector<std::uint64_t>& arguments);
-  // These access the thread's memory, and return false for an invalid address.
-  bool read(std::uint64_t address, void* target, std::size_t size);
-  bool write_word(std::uint64_t address, std::uint64_t value);
-  bool is_64_bit() const;
-  std::uint64_t stack() const;
-  // Returns the address of the instruction that made the interrupted system call. It is meaningless
-  // after a successful exec.
-  std::uint64_t call_instruction() const;
-
-  // Removes the signal from the mask with which the thread will resume.
-  void unblock(int signal) { saved_mask_ &= ~(std::uint64_t{1} << (signal - 1)); }
-
-  // Restores the state in which the thread stopped, including a pending restart of a system call,
-  // and detaches.
-  void let_go();
-
- private:
-  int wait();
-  int run_to_stop(int request, int signal);
-  void run_to_system_call_stop();
-
-  pid_t thread_;
-  pid_t process_;
-  Ended ended_;
-  int error_ = 0;
-  user_regs_struct saved_{};
-  std::uint64_t saved_mask_ = 0;
-  std::vector<int> held_back_;  // signals to send again on detaching
-};
 
 // The vDSO entry of a new program's auxiliary vector.
 struct AuxiliaryVector {        // the address of the kernel's vDSO

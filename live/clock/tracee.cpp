@@ -1,4 +1,4 @@
-#include "live/clock/exec_supervisor.hpp"
+#include "live/clock/tracee.hpp"
 
 #include <sys/ptrace.h>
 #include <sys/syscall.h>

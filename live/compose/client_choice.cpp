@@ -8,6 +8,7 @@
 
 #include "harness/client.hpp"
 #include "live/compose/known_systems.hpp"
+#include "live/compose/logins.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -7,9 +7,6 @@
 #include <filesystem>
 #include <sstream>
 
-#include "harness/errors.hpp"
-#include "harness/store.hpp"
-
 namespace faultrig::live {
 namespace {
 
@@ -21,28 +18,6 @@ std::string program_of_process(const std::string& process) {
   if (std::filesystem::path(word).filename().string().starts_with("python")) words >> word;
   if (word.ends_with(':')) word.pop_back();
   return std::filesystem::path(word).stem().string();
-}
-
-void add_small_file(const std::filesystem::path& file, const std::string& inside,
-                    std::vector<ServiceText>& texts) {
-  constexpr std::uintmax_t max_bytes = 256 << 10;
-  std::error_code error;
-  if (std::filesystem::file_size(file, error) > max_bytes || error) return;
-  try {
-    texts.push_back({inside, read_file(file)});
-  } catch (const EnvironmentError&) {  // it is reported when the file is mounted
-  }
-}
-
-void add_mounted_files(const ServiceMount& mount, std::vector<ServiceText>& texts) {
-  add_small_file(mount.from, mount.to, texts);
-  constexpr int max_entries = 200;
-  std::error_code error;
-  std::filesystem::recursive_directory_iterator entry(mount.from, error);
-  for (int seen = 0; !error && entry != end(entry) && seen < max_entries; ++seen) {
-    add_small_file(entry->path(), mount.to / entry->path().lexically_relative(mount.from), texts);
-    entry.increment(error);
-  }
 }
 
 }  // namespace
@@ -158,25 +133,6 @@ std::vector<std::string> lines_for_application(const Services& services) {
   all.reserve(services.plans.size());
   for (const ServicePlan& service : services.plans) all.push_back(&service);
   return lines_for_application(all);
-}
-
-std::vector<ServiceText> texts_of(const ServicePlan& service) {
-  std::vector<ServiceText> texts;
-  for (const auto& words : {service.entrypoint, service.command}) {
-    if (!words) continue;
-    for (const std::string& word : *words) texts.push_back({"the command", word});
-  }
-  if (service.health) {
-    for (const std::string& word : service.health->command)
-      texts.push_back({"the health check", word});
-  }
-  for (const auto& [name, value] : service.environment) texts.push_back({name, value});
-  for (const auto& [name, address] : service.hosts) texts.push_back({"extra_hosts", address});
-  for (const ServiceMount& mount : service.mounts) {
-    if (mount.kind == ServiceMount::Kind::text) texts.push_back({mount.to, mount.from});
-    if (mount.kind == ServiceMount::Kind::folder) add_mounted_files(mount, texts);
-  }
-  return texts;
 }
 
 }  // namespace faultrig::live

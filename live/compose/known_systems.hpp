@@ -44,16 +44,4 @@ bool is_idle(const std::vector<std::string>& processes);
 std::vector<std::string> lines_for_application(const std::vector<const ServicePlan*>& services);
 std::vector<std::string> lines_for_application(const Services& services);
 
-// Everything that configures a service as text: its command, its variables and the small files that
-// are mounted into it. Addresses and passwords are looked for there.
-
-struct ServiceText {
-  std::string source;  // "the command", a variable's name, or a path in the container
-  std::string text;
-};
-
-// Returns the service's configuration texts. Skips files of more than 256 KiB, and all but the
-// first 200 entries of a folder.
-std::vector<ServiceText> texts_of(const ServicePlan& service);
-
 }  // namespace faultrig::live

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "live/compose/known_systems.hpp"
+#include "live/compose/service_texts.hpp"
 #include "live/ipv4.hpp"
 
 namespace faultrig::live {

@@ -18,21 +18,6 @@
 #include "live/compose/services.hpp"
 
 namespace faultrig::live {
-
-// The health check of a service: the words of `healthcheck`, and those that an image has for it.
-
-// Throws UsageError.
-HealthCheck read_health_check(const YamlTree& value, const ComposeReading& reading);
-
-// What a service finds at paths of its own: volumes, files of this machine, configs and secrets.
-
-// `volumes` in both forms. Throws UsageError.
-void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeReading& reading,
-                        ServicePlan& plan);
-// `configs` or `secrets`, which the file declares under the same name; they appear in `folder`.
-void read_file_mounts(const YamlTree& value, const std::string& kind, const std::string& folder,
-                      const YamlTree& root, ComposeReading& reading, ServicePlan& plan);
-
 namespace {
 
 namespace fs = std::filesystem;
@@ -83,6 +68,137 @@ ServiceMount short_form(const YamlTree& item, const YamlTree& root, ComposeReadi
   const std::string modes = "," + text.substr(std::min(second + 1, text.size())) + ",";
   mount.is_read_only = modes.find(",ro,") != std::string::npos;
   return mount;
+}
+
+using std::chrono::nanoseconds;
+
+// Parses the key `healthcheck`. Throws UsageError.
+HealthCheck read_health_check(const YamlTree& value, const ComposeReading& reading) {
+  constexpr nanoseconds longest = std::chrono::hours(1);
+  nanoseconds interval = std::chrono::seconds(30), timeout = std::chrono::seconds(30), grace{};
+  int retries = 3;
+  HealthCheck check;
+  std::vector<std::string> test;
+  for (const auto& [key, given] : reading.map(value, "healthcheck")) {
+    const auto length = [&, &key = key, &given = given] {
+      return std::min(reading.duration(given, key), longest);
+    };
+    if (key == "test") {
+      test = reading.texts(given, key);
+      if (given.is_scalar()) test.insert(test.begin(), "CMD-SHELL");
+    } else if (key == "interval") {
+      interval = length();
+    } else if (key == "timeout") {
+      timeout = length();
+    } else if (key == "start_period") {
+      grace = length();
+    } else if (key == "retries") {
+      const int number = reading.number(given, key, 0, 10'000);
+      if (number > 0) retries = number;
+    } else if (key == "disable") {
+      check.is_off = reading.flag(given, key);
+    } else if (key != "start_interval" && !key.starts_with("x-")) {
+      throw reading.error(given, fmt::format("unknown key `healthcheck.{}`", key));
+    }
+  }
+  const auto in_milliseconds = [](nanoseconds time) {
+    return std::max(std::chrono::duration_cast<std::chrono::milliseconds>(time),
+                    std::chrono::milliseconds(1));
+  };
+  check.timeout = in_milliseconds(timeout);
+  check.healthy_within = std::max(in_milliseconds(grace + interval * retries), min_timeout);
+  if (!test.empty()) {
+    const std::optional<std::vector<std::string>> command = health_command(test);
+    if (!command) {
+      throw reading.error(value, "`healthcheck.test` is not a valid command",
+                          "a list must begin with CMD or CMD-SHELL");
+    }
+    check.command = *command;
+    check.is_off = check.is_off || command->empty();
+  }
+  return check;
+}
+
+// Parses the key `volumes`, in its short or long form. Throws UsageError.
+void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeReading& reading,
+                        ServicePlan& plan) {
+  if (!value.is_list()) throw reading.error(value, "`volumes` must be a list");
+  for (const YamlTree& item : value.items) {
+    ServiceMount mount;
+    if (item.is_map()) {
+      const YamlTree* const type = item.find("type");
+      const YamlTree* const source = item.find("source");
+      const YamlTree* const target = item.find("target");
+      const YamlTree* const read_only = item.find("read_only");
+      const std::string kind = type == nullptr ? "volume" : reading.text(*type, "type");
+      if (target == nullptr) throw reading.error(item, "a volume has no `target`");
+      if (kind == "tmpfs") {
+        plan.host_settings.emplace_back("Tmpfs",
+                                        Value::map({{reading.text(*target, "target"), Value("")}}));
+        continue;
+      }
+      if (kind != "volume" && kind != "bind") {
+        throw reading.error(*type, fmt::format("volumes of type {} are not supported", kind));
+      }
+      std::string from = source == nullptr ? "" : reading.text(*source, "source");
+      if (kind == "bind") from = reading.path(from);
+      mount = mount_from(item, from, root, reading);
+      mount.to = reading.text(*target, "target");
+      mount.is_read_only = read_only != nullptr && reading.flag(*read_only, "read_only");
+    } else {
+      mount = short_form(item, root, reading);
+    }
+    if (!mount.to.starts_with('/')) {
+      throw reading.error(item,
+                          fmt::format("`{}` is not an absolute path in the container", mount.to),
+                          "write a volume as SOURCE:/TARGET");
+    }
+    std::error_code error;
+    const auto status = fs::status(mount.from, error);
+    if (mount.kind == ServiceMount::Kind::folder && fs::exists(status) &&
+        !fs::is_directory(status) && !fs::is_regular_file(status)) {
+      throw reading.error(item, fmt::format("{} is neither a file nor a folder", mount.from),
+                          "sockets and devices of the host cannot be mounted; remove the mount, or "
+                          "list the service in x-faultrig.leave_out");
+    }
+    std::erase_if(plan.mounts, [&](const ServiceMount& other) { return other.to == mount.to; });
+    plan.mounts.push_back(std::move(mount));
+  }
+}
+
+// Parses the key `configs` or `secrets`, whose entries the file declares under the same top-level
+// key. They are mounted in `folder`.
+void read_file_mounts(const YamlTree& value, const std::string& kind, const std::string& folder,
+                      const YamlTree& root, ComposeReading& reading, ServicePlan& plan) {
+  if (!value.is_list()) throw reading.error(value, fmt::format("`{}` must be a list", kind));
+  for (const YamlTree& item : value.items) {
+    const YamlTree* const source = item.find("source");
+    const YamlTree* const target = item.find("target");
+    const std::string& name = reading.text(source == nullptr ? item : *source, kind);
+    std::string inside = target == nullptr ? name : reading.text(*target, "target");
+    if (!inside.starts_with('/')) inside.insert(0, folder);
+    const YamlTree* const about = declared(root, kind, name);
+    ServiceMount mount{ServiceMount::Kind::text, "", std::move(inside), true};
+    if (about == nullptr) {
+      throw reading.error(item, fmt::format("`{}.{}` is not declared", kind, name));
+    }
+    if (const YamlTree* const file = about->find("file")) {
+      mount.kind = ServiceMount::Kind::folder;
+      mount.from = reading.path(reading.text(*file, "file"));
+      if (!fs::exists(mount.from)) {
+        throw reading.error(*file, fmt::format("the file {} does not exist", mount.from));
+      }
+    } else if (const YamlTree* const content = about->find("content")) {
+      mount.from = reading.text(*content, "content");
+    } else if (const YamlTree* const variable = about->find("environment")) {
+      mount.from = reading.value_of(reading.text(*variable, "environment")).value_or("");
+    } else {
+      throw reading.error(*about,
+                          fmt::format("`{}.{}` has no file, content or environment", kind, name));
+    }
+    std::erase_if(plan.mounts, [&](const ServiceMount& other) { return other.to == mount.to; });
+    plan.mounts.push_back(std::move(mount));
+  }
 }
 
 class ServiceReader {
@@ -460,133 +576,6 @@ class ServiceReader {
 };
 
 }  // namespace
-
-using std::chrono::nanoseconds;
-
-HealthCheck read_health_check(const YamlTree& value, const ComposeReading& reading) {
-  constexpr nanoseconds longest = std::chrono::hours(1);
-  nanoseconds interval = std::chrono::seconds(30), timeout = std::chrono::seconds(30), grace{};
-  int retries = 3;
-  HealthCheck check;
-  std::vector<std::string> test;
-  for (const auto& [key, given] : reading.map(value, "healthcheck")) {
-    const auto length = [&, &key = key, &given = given] {
-      return std::min(reading.duration(given, key), longest);
-    };
-    if (key == "test") {
-      test = reading.texts(given, key);
-      if (given.is_scalar()) test.insert(test.begin(), "CMD-SHELL");
-    } else if (key == "interval") {
-      interval = length();
-    } else if (key == "timeout") {
-      timeout = length();
-    } else if (key == "start_period") {
-      grace = length();
-    } else if (key == "retries") {
-      const int number = reading.number(given, key, 0, 10'000);
-      if (number > 0) retries = number;
-    } else if (key == "disable") {
-      check.is_off = reading.flag(given, key);
-    } else if (key != "start_interval" && !key.starts_with("x-")) {
-      throw reading.error(given, fmt::format("unknown key `healthcheck.{}`", key));
-    }
-  }
-  const auto in_milliseconds = [](nanoseconds time) {
-    return std::max(std::chrono::duration_cast<std::chrono::milliseconds>(time),
-                    std::chrono::milliseconds(1));
-  };
-  check.timeout = in_milliseconds(timeout);
-  check.healthy_within = std::max(in_milliseconds(grace + interval * retries), min_timeout);
-  if (!test.empty()) {
-    const std::optional<std::vector<std::string>> command = health_command(test);
-    if (!command) {
-      throw reading.error(value, "`healthcheck.test` is not a valid command",
-                          "a list must begin with CMD or CMD-SHELL");
-    }
-    check.command = *command;
-    check.is_off = check.is_off || command->empty();
-  }
-  return check;
-}
-
-void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeReading& reading,
-                        ServicePlan& plan) {
-  if (!value.is_list()) throw reading.error(value, "`volumes` must be a list");
-  for (const YamlTree& item : value.items) {
-    ServiceMount mount;
-    if (item.is_map()) {
-      const YamlTree* const type = item.find("type");
-      const YamlTree* const source = item.find("source");
-      const YamlTree* const target = item.find("target");
-      const YamlTree* const read_only = item.find("read_only");
-      const std::string kind = type == nullptr ? "volume" : reading.text(*type, "type");
-      if (target == nullptr) throw reading.error(item, "a volume has no `target`");
-      if (kind == "tmpfs") {
-        plan.host_settings.emplace_back("Tmpfs",
-                                        Value::map({{reading.text(*target, "target"), Value("")}}));
-        continue;
-      }
-      if (kind != "volume" && kind != "bind") {
-        throw reading.error(*type, fmt::format("volumes of type {} are not supported", kind));
-      }
-      std::string from = source == nullptr ? "" : reading.text(*source, "source");
-      if (kind == "bind") from = reading.path(from);
-      mount = mount_from(item, from, root, reading);
-      mount.to = reading.text(*target, "target");
-      mount.is_read_only = read_only != nullptr && reading.flag(*read_only, "read_only");
-    } else {
-      mount = short_form(item, root, reading);
-    }
-    if (!mount.to.starts_with('/')) {
-      throw reading.error(item,
-                          fmt::format("`{}` is not an absolute path in the container", mount.to),
-                          "write a volume as SOURCE:/TARGET");
-    }
-    std::error_code error;
-    const auto status = fs::status(mount.from, error);
-    if (mount.kind == ServiceMount::Kind::folder && fs::exists(status) &&
-        !fs::is_directory(status) && !fs::is_regular_file(status)) {
-      throw reading.error(item, fmt::format("{} is neither a file nor a folder", mount.from),
-                          "sockets and devices of the host cannot be mounted; remove the mount, or "
-                          "list the service in x-faultrig.leave_out");
-    }
-    std::erase_if(plan.mounts, [&](const ServiceMount& other) { return other.to == mount.to; });
-    plan.mounts.push_back(std::move(mount));
-  }
-}
-
-void read_file_mounts(const YamlTree& value, const std::string& kind, const std::string& folder,
-                      const YamlTree& root, ComposeReading& reading, ServicePlan& plan) {
-  if (!value.is_list()) throw reading.error(value, fmt::format("`{}` must be a list", kind));
-  for (const YamlTree& item : value.items) {
-    const YamlTree* const source = item.find("source");
-    const YamlTree* const target = item.find("target");
-    const std::string& name = reading.text(source == nullptr ? item : *source, kind);
-    std::string inside = target == nullptr ? name : reading.text(*target, "target");
-    if (!inside.starts_with('/')) inside.insert(0, folder);
-    const YamlTree* const about = declared(root, kind, name);
-    ServiceMount mount{ServiceMount::Kind::text, "", std::move(inside), true};
-    if (about == nullptr) {
-      throw reading.error(item, fmt::format("`{}.{}` is not declared", kind, name));
-    }
-    if (const YamlTree* const file = about->find("file")) {
-      mount.kind = ServiceMount::Kind::folder;
-      mount.from = reading.path(reading.text(*file, "file"));
-      if (!fs::exists(mount.from)) {
-        throw reading.error(*file, fmt::format("the file {} does not exist", mount.from));
-      }
-    } else if (const YamlTree* const content = about->find("content")) {
-      mount.from = reading.text(*content, "content");
-    } else if (const YamlTree* const variable = about->find("environment")) {
-      mount.from = reading.value_of(reading.text(*variable, "environment")).value_or("");
-    } else {
-      throw reading.error(*about,
-                          fmt::format("`{}.{}` has no file, content or environment", kind, name));
-    }
-    std::erase_if(plan.mounts, [&](const ServiceMount& other) { return other.to == mount.to; });
-    plan.mounts.push_back(std::move(mount));
-  }
-}
 
 ServicePlan read_service(const std::string& name, const YamlTree& service, const YamlTree& root,
                          ComposeReading& reading) {

@@ -7,6 +7,7 @@
 
 #include "harness/run/readiness.hpp"
 #include "live/compose/known_systems.hpp"
+#include "live/compose/logins.hpp"
 #include "live/docker/containers.hpp"
 
 namespace faultrig::live {

@@ -25,7 +25,10 @@
 
 #include "harness/errors.hpp"
 #include "live/disk/file_damage.hpp"
+#include "live/disk/inodes.hpp"
 #include "live/disk/passthrough.hpp"
+#include "live/disk/power_model.hpp"
+#include "live/disk/sync_detector.hpp"
 
 namespace faultrig::live {
 namespace {

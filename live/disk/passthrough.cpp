@@ -17,7 +17,9 @@
 #include <string>
 
 #include "harness/errors.hpp"
-#include "live/disk/fuse_replies.hpp"
+#include "live/disk/folder_entries.hpp"
+#include "live/disk/held_thread.hpp"
+#include "live/disk/inodes.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -323,7 +325,7 @@ int sync_descriptor(fuse_req_t request, int file, SyncScope scope,
   });
 }
 
-// Where it can, a slow sync holds the caller instead of the request; see fuse_replies.hpp.
+// Where it can, a slow sync holds the caller instead of the request; see held_thread.hpp.
 void sync_inode(fuse_req_t request, fuse_ino_t id, int is_data_only, fuse_file_info*) {
   if (refuses(request, false)) return;
   std::optional<HeldThread> caller;

@@ -1,18 +1,12 @@
 #include "live/disk/undo_log.hpp"
 
 #include <fcntl.h>
-#include <linux/limits.h>
-#include <sys/sendfile.h>
 #include <sys/stat.h>
-#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdio>
-#include <functional>
-#include <string_view>
 
 #include "harness/errors.hpp"
 
@@ -43,112 +37,6 @@ void expect_undone(bool is_undone, const std::string& what) {
 
 void restore_size(int file, std::uint64_t size) {
   expect_undone(::ftruncate(file, static_cast<off_t>(size)) == 0, "the size of a file");
-}
-
-using ChangeIndexes = std::vector<std::size_t>;
-
-std::uint64_t end_of(const DiskChange& write) { return write.offset + write.length; }
-
-// A resize that survives takes the earlier writes to its file with it.
-std::map<std::uint64_t, ChangeIndexes> cached_writes(std::span<const DiskChange> changes) {
-  std::map<std::uint64_t, ChangeIndexes> files;
-  for (std::size_t i = 0; i < changes.size(); ++i) {
-    if (changes[i].kind == DiskChange::Kind::write) files[changes[i].file].push_back(i);
-    if (changes[i].kind == DiskChange::Kind::resize) files.erase(changes[i].file);
-  }
-  return files;
-}
-
-// A size that the file has had, or a page boundary that a write has crossed while extending it.
-std::uint64_t draw_size(std::span<const DiskChange> changes, const ChangeIndexes& writes,
-                        Random& random) {
-  const DiskChange& write = changes[random.chance({1, 2}) ? writes.back() : random.pick(writes)];
-  const std::uint64_t size_after = std::max(write.size_before, end_of(write));
-  if (random.chance({3, 4})) return size_after;
-  const std::uint64_t between =
-      write.size_before + random.below(size_after - write.size_before + 1);
-  return std::max(write.size_before, between - between % disk_page_size);
-}
-
-// Version k of a page holds the first k writes to it.
-void draw_page(std::span<const DiskChange> changes, std::uint64_t page, const ChangeIndexes& writes,
-               Random& random, std::vector<LostRange>& lost) {
-  if (random.chance({1, 2})) return;
-  const std::size_t older = random.below(writes.size());
-  const bool is_torn = random.chance({1, 2});
-  const std::size_t newer = is_torn ? older + 1 + random.below(writes.size() - older) : older;
-  for (std::uint64_t sector = page; sector < page + disk_page_size; sector += disk_sector_size) {
-    for (std::size_t i = random.chance({1, 2}) ? older : newer; i < writes.size(); ++i) {
-      const DiskChange& write = changes[writes[i]];
-      const std::uint64_t from = std::max(write.offset, sector);
-      const std::uint64_t to = std::min(end_of(write), sector + disk_sector_size);
-      if (from < to) lost.push_back({writes[i], from, to - from});
-    }
-  }
-}
-
-void draw_pages(std::span<const DiskChange> changes, const ChangeIndexes& writes, Random& random,
-                std::vector<LostRange>& lost) {
-  std::map<std::uint64_t, ChangeIndexes> pages;
-  for (const std::size_t i : writes) {
-    const std::uint64_t first = changes[i].offset - changes[i].offset % disk_page_size;
-    for (std::uint64_t page = first; page < end_of(changes[i]); page += disk_page_size) {
-      pages[page].push_back(i);
-    }
-  }
-  for (const auto& [page, to_page] : pages) draw_page(changes, page, to_page, random, lost);
-}
-
-DiskLoss count_loss(std::span<const DiskChange> changes, const PowerOutcome& outcome) {
-  DiskLoss loss;
-  for (const DiskChange& change : changes.subspan(outcome.kept)) {
-    ++(change.kind == DiskChange::Kind::entry ? loss.entries : loss.writes);
-    if (change.kind == DiskChange::Kind::write) loss.bytes += change.length;
-  }
-  const auto within_size = [&](std::size_t change, std::uint64_t offset, std::uint64_t length) {
-    const std::uint64_t size = outcome.sizes.at(changes[change].file);
-    return std::min(offset + length, size) - std::min(offset, size);
-  };
-  std::map<std::size_t, std::uint64_t> surviving;
-  for (const auto& [file, writes] : cached_writes(changes.first(outcome.kept))) {
-    for (const std::size_t i : writes) {
-      surviving[i] = within_size(i, changes[i].offset, changes[i].length);
-    }
-  }
-  for (const LostRange& range : outcome.lost) {
-    surviving[range.change] -= within_size(range.change, range.offset, range.length);
-  }
-  for (const auto& [i, bytes] : surviving) {
-    if (bytes == changes[i].length) continue;
-    ++loss.writes;
-    loss.bytes += changes[i].length - bytes;
-    loss.torn = loss.torn || bytes > 0;
-  }
-  return loss;
-}
-
-std::string link_target(int folder, const std::string& name) {
-  std::array<char, PATH_MAX> text{};
-  const ssize_t length = ::readlinkat(folder, name.c_str(), text.data(), text.size());
-  return {text.data(), static_cast<std::size_t>(std::max<ssize_t>(length, 0))};
-}
-
-void copy_extended_attributes(int from, int to) {
-  std::string names(XATTR_LIST_MAX, '\0');
-  std::string value(XATTR_SIZE_MAX, '\0');
-  const ssize_t length = ::flistxattr(from, names.data(), names.size());
-  for (std::size_t at = 0; static_cast<ssize_t>(at) < length; at = names.find('\0', at) + 1) {
-    const ssize_t size = ::fgetxattr(from, &names[at], value.data(), value.size());
-    if (size >= 0) ::fsetxattr(to, &names[at], value.data(), static_cast<std::size_t>(size), 0);
-  }
-}
-
-bool copy_bytes(int from, int to) {
-  constexpr std::size_t max_bytes = 1 << 30;
-  while (true) {
-    const ssize_t copied = ::sendfile(to, from, nullptr, max_bytes);
-    if (copied <= 0) return copied == 0;
-  }
 }
 
 }  // namespace
@@ -382,84 +270,6 @@ void UndoLog::undo_entry(const Change& change, BackingFolder::Copies& copies) co
   if (change.file == nullptr) return;
   const std::string& removed = to.empty() ? from : to;
   expect_undone(backing_.restore(change.file->get(), removed, copies), removed);
-}
-
-PowerOutcome draw_power_outcome(std::span<const DiskChange> changes, std::size_t committed,
-                                Random& random) {
-  // A missing sync is the most common bug, and losing everything shows it soonest.
-  const bool loses_all = random.chance({1, 2});
-  PowerOutcome outcome;
-  outcome.kept = loses_all ? committed : changes.size();
-  if (!loses_all && random.chance({1, 3})) {
-    outcome.kept = committed + random.below(changes.size() - committed + 1);
-  }
-  for (const auto& [file, writes] : cached_writes(changes.first(outcome.kept))) {
-    if (loses_all) {
-      outcome.sizes[file] = changes[writes.front()].size_before;
-      for (const std::size_t i : writes) {
-        outcome.lost.push_back({i, changes[i].offset, changes[i].length});
-      }
-    } else {
-      outcome.sizes[file] = draw_size(changes, writes, random);
-      draw_pages(changes, writes, random, outcome.lost);
-    }
-  }
-  std::ranges::stable_sort(outcome.lost, std::greater<>(), &LostRange::change);
-  outcome.loss = count_loss(changes, outcome);
-  return outcome;
-}
-
-std::string BackingFolder::absolute_path_of(int file) const {
-  return link_target(descriptors_, std::to_string(file));
-}
-
-std::string BackingFolder::path_of(int file) const {
-  constexpr std::string_view removed = " (deleted)";
-  std::string path = absolute_path_of(file);
-  if (path.ends_with(removed)) path.resize(path.size() - removed.size());
-  return path.erase(0, absolute_path_of(root_).size() + 1);
-}
-
-std::string BackingFolder::path_of(int folder, const char* name) const {
-  const std::string parent = path_of(folder);
-  return parent.empty() ? name : parent + "/" + name;
-}
-
-bool BackingFolder::restore(int removed, const std::string& path, Copies& copies) const {
-  struct stat about {};
-  if (::fstat(removed, &about) != 0) return false;
-  const auto earlier = copies.find(about.st_ino);
-  const std::string source =
-      std::to_string(earlier == copies.end() ? removed : earlier->second.get());
-  if (::linkat(descriptors_, source.c_str(), root_, path.c_str(), AT_SYMLINK_FOLLOW) == 0) {
-    return true;
-  }
-  if (!copy(removed, path)) return false;
-  copies[about.st_ino] = Descriptor(::openat(root_, path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
-  return true;
-}
-
-bool BackingFolder::copy(int removed, const std::string& path) const {
-  struct stat about {};
-  if (::fstat(removed, &about) != 0) return false;
-  const char* const name = path.c_str();
-  const int made = S_ISDIR(about.st_mode) ? ::mkdirat(root_, name, S_IRWXU)
-                   : S_ISLNK(about.st_mode)
-                       ? ::symlinkat(link_target(removed, "").c_str(), root_, name)
-                       : ::mknodat(root_, name, (about.st_mode & S_IFMT) | S_IRWXU, about.st_rdev);
-  if (made != 0) return false;
-  if (S_ISREG(about.st_mode)) {
-    const std::string source = std::to_string(removed);
-    const Descriptor from(::openat(descriptors_, source.c_str(), O_RDONLY | O_CLOEXEC));
-    const Descriptor to(::openat(root_, name, O_WRONLY | O_CLOEXEC));
-    if (!copy_bytes(from.get(), to.get())) return false;
-    copy_extended_attributes(from.get(), to.get());
-  }
-  // This fails only for an owner whom our user namespace does not know.
-  (void)!::fchownat(root_, name, about.st_uid, about.st_gid, AT_SYMLINK_NOFOLLOW);
-  if (!S_ISLNK(about.st_mode)) (void)!::fchmodat(root_, name, about.st_mode & ALLPERMS, 0);
-  const std::array<timespec, 2> times = {about.st_atim, about.st_mtim};
-  return ::utimensat(root_, name, times.data(), AT_SYMLINK_NOFOLLOW) == 0;
 }
 
 }  // namespace faultrig::live

@@ -8,103 +8,21 @@
 #include <sys/types.h>
 
 #include <chrono>
-#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "harness/random.hpp"
+#include "live/disk/backing_folder.hpp"
+#include "live/disk/power_model.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
-
-// Decides which unsynced changes survive a power failure. It does no I/O; undo_log.hpp applies the
-// result. docs/disk-model.md states the model and its sources.
-//
-// Idea: directory changes and truncations go through one ordered journal, which some syncs commit.
-// So the model picks a moment since the last commit and drops everything after it. The writes
-// before that moment were only in the page cache: each page keeps any one of its versions or is
-// torn between two, and each file keeps any one of its sizes.
-//
-// Cost: O(p log p) for p written pages.
-
-inline constexpr std::uint64_t disk_sector_size = 512;
-inline constexpr std::uint64_t disk_page_size = 4096;
-
-struct DiskChange {
-  enum class Kind {
-    write,
-    resize,  // truncate or fallocate
-    entry    // create, rename or remove; the other fields are unused
-  };
-  Kind kind = Kind::entry;
-  std::uint64_t file = 0;
-  std::uint64_t offset = 0;
-  std::uint64_t length = 0;
-  std::uint64_t size_before = 0;
-};
-
-// Bytes of one write that did not reach the disk. The offset counts from the start of the file.
-struct LostRange {
-  std::size_t change = 0;
-  std::uint64_t offset = 0;
-  std::uint64_t length = 0;
-};
-
-struct DiskLoss {
-  std::uint64_t writes = 0;  // writes and resizes that were lost in whole or in part
-  std::uint64_t bytes = 0;
-  bool torn = false;  // a write survived in part
-  std::uint64_t entries = 0;
-};
-
-// The effect of one power failure. Apply the fields in their order.
-struct PowerOutcome {
-  std::size_t kept = 0;         // the changes from this index on are undone, the latest first
-  std::vector<LostRange> lost;  // parts of earlier writes to revert, the latest first
-  std::map<std::uint64_t, std::uint64_t> sizes;  // the final sizes of those writes' files
-  DiskLoss loss;
-};
-
-// Randomly chooses what a power failure loses. `changes` are in the order in which they were made,
-// without those of files that were synced afterwards. The first `committed` of them came before the
-// last commit of the journal.
-PowerOutcome draw_power_outcome(std::span<const DiskChange> changes, std::size_t committed,
-                                Random& random);
-
-// The directory that holds a disk's files, reached through descriptors. That still works after the
-// disk has been mounted over the directory, and in another mount namespace.
-
-class BackingFolder {
- public:
-  // `descriptors` is /proc/self/fd. The caller keeps both open for as long as this lives.
-  BackingFolder(int root, int descriptors) : root_(root), descriptors_(descriptors) {}
-
-  int root() const { return root_; }
-  // Returns the path relative to the root, which is "". A removed file has the path that it had
-  // last.
-  std::string path_of(int file) const;
-  std::string path_of(int folder, const char* name) const;
-
-  // The copies that restore() has made, by the inode number of the original.
-  using Copies = std::map<ino_t, Descriptor>;
-  // Gives a removed file or empty directory its name back. Linux cannot link a file that has no
-  // name left, so such a file is copied. Returns false and sets errno if that fails.
-  bool restore(int removed, const std::string& path, Copies& copies) const;
-
- private:
-  std::string absolute_path_of(int file) const;
-  bool copy(int removed, const std::string& path) const;
-
-  int root_;
-  int descriptors_;
-};
 
 enum class SyncScope : std::uint8_t {
   data,  // fdatasync

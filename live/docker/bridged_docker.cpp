@@ -17,6 +17,7 @@
 #include "live/docker/log_pump.hpp"
 #include "live/docker/node_runner.hpp"
 #include "live/docker/service_start.hpp"
+#include "live/docker/teller_containers.hpp"
 #include "live/node/logs.hpp"
 #include "live/node/member_tellers.hpp"
 #include "live/switched_cluster.hpp"

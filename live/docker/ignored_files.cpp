@@ -1,4 +1,4 @@
-#include "live/docker/images.hpp"
+#include "live/docker/ignored_files.hpp"
 
 #include <fnmatch.h>
 

@@ -15,6 +15,7 @@
 #include "harness/node/hashing.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_files.hpp"
+#include "live/docker/ignored_files.hpp"
 #include "live/http/message.hpp"
 
 namespace faultrig::live {

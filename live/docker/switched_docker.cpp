@@ -17,6 +17,7 @@
 #include "live/docker/service_cluster.hpp"
 #include "live/docker/service_containers.hpp"
 #include "live/docker/service_start.hpp"
+#include "live/docker/teller_containers.hpp"
 #include "live/host/listening_sockets.hpp"
 #include "live/spawn/boot_time.hpp"
 #include "live/switched_cluster.hpp"

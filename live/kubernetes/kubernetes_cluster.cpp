@@ -1,84 +1,31 @@
 #include "live/kubernetes/kubernetes_cluster.hpp"
 
 #include <fmt/format.h>
-#include <netinet/in.h>
 
 #include <algorithm>
 #include <atomic>
 #include <condition_variable>
-#include <csignal>
 #include <exception>
 #include <memory>
 #include <mutex>
 #include <random>
-#include <set>
 #include <sstream>
 #include <thread>
 
 #include "harness/plan/log_expression.hpp"
-#include "live/agent/packet_relay.hpp"
 #include "live/agent/pod_programs.hpp"
-#include "live/agent/requests.hpp"
 #include "live/connectivity.hpp"
 #include "live/http/message.hpp"
 #include "live/kubernetes/agent_pods.hpp"
-#include "live/kubernetes/pod_facts.hpp"
+#include "live/kubernetes/client_tunnel.hpp"
+#include "live/kubernetes/pod_actions.hpp"
 #include "live/kubernetes/pod_node.hpp"
 #include "live/kubernetes/survey.hpp"
 #include "live/node/logs.hpp"
 #include "live/node_commands.hpp"
-#include "live/switch/device.hpp"
-#include "live/switch/network_namespace.hpp"
-#include "live/switch/packet.hpp"
-#include "live/switch/ports.hpp"
 
 namespace faultrig::live {
-
-// The network namespace of the clients, whose packets enter the cluster from an agent pod
-// (live/agent/packet_relay.hpp). The clients use pod addresses and ordinary sockets, so they can
-// follow a redirect or a Sentinel, and client libraries and client programs work unchanged.
-//
-// Only the pods under test can be reached; a connection to any other address is refused here.
-// Cost: every packet passes through kubectl, the API server and kubelet.
-
-class ClientTunnel final : private Port {
- public:
-  // Returns when the tunnel is open. Throws EnvironmentError.
-  ClientTunnel(const Kubectl& kubectl, const PodFacts& agent_pod);
-  ~ClientTunnel() override;
-
-  const NetworkNamespace& space() const { return space_; }
-  Ipv4 address() const { return address_; }
-  void allow(std::set<Ipv4> destinations);
-  // Throws EnvironmentError if the tunnel has been lost.
-  void check() const;
-
- private:
-  int descriptor() const override { return device_->descriptor(); }
-  std::size_t read(std::span<std::byte> buffer) override;
-  bool write(std::span<const std::byte> packet) override { return device_->write(packet); }
-
-  const Ipv4 address_;
-  NetworkNamespace space_;
-  std::unique_ptr<Port> device_;
-  KubectlStream stream_;
-  mutable std::mutex mutex_;  // guards the next two
-  std::set<Ipv4> destinations_;
-  std::exception_ptr failure_;
-  std::atomic<bool> is_ending_ = false;
-  std::thread thread_;
-};
-
 namespace {
-
-constexpr int tunnel_mtu = 1280;  // below that of any overlay network
-constexpr std::chrono::seconds tunnel_timeout{30};
-
-void route_everything_to_device() {
-  Device device(device_name, "the clients");
-  device.set_mtu(tunnel_mtu);
-  device.add_route(0, 0);
-}
 
 constexpr const char* client_host = "c1";
 constexpr std::chrono::milliseconds tending_interval{50};
@@ -474,61 +421,6 @@ PodSurvey survey_for(const KubernetesOptions& options, const RunPlan& plan, bool
 }
 
 }  // namespace
-
-ClientTunnel::ClientTunnel(const Kubectl& kubectl, const PodFacts& agent_pod)
-    : address_(ipv4_of(agent_pod.address)),
-      space_(NetworkNamespace::create("the clients")),
-      device_(attach_machine(space_, "the clients", address_)),
-      stream_(kubectl, agent_invocation(agent_pod, {"gateway", agent_pod.address}),
-              "the clients' gateway in pod " + agent_pod.name) {
-  space_.inside(route_everything_to_device);
-  AgentReader reader(false);
-  const auto deadline = std::chrono::steady_clock::now() + tunnel_timeout;
-  while (!reader.read_greeting()) {
-    if (std::chrono::steady_clock::now() > deadline) throw stream_.loss();
-    reader.append(stream_.read(std::chrono::seconds(1)));
-  }
-  thread_ = std::thread([this, reader]() mutable {
-    sigset_t broken_pipe;
-    sigemptyset(&broken_pipe);
-    sigaddset(&broken_pipe, SIGPIPE);
-    ::pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);
-    try {
-      relay_packets(*this, reader, stream_.output(), stream_.input(),
-                    [this] { return !is_ending_; });
-      if (!is_ending_) throw stream_.loss();
-    } catch (const EnvironmentError&) {
-      const std::lock_guard lock(mutex_);
-      failure_ = std::current_exception();
-    }
-  });
-}
-
-ClientTunnel::~ClientTunnel() {
-  is_ending_ = true;
-  thread_.join();
-}
-
-void ClientTunnel::allow(std::set<Ipv4> destinations) {
-  const std::lock_guard lock(mutex_);
-  destinations_ = std::move(destinations);
-}
-
-void ClientTunnel::check() const {
-  const std::lock_guard lock(mutex_);
-  if (failure_) std::rethrow_exception(failure_);
-}
-
-std::size_t ClientTunnel::read(std::span<std::byte> buffer) {
-  const std::lock_guard lock(mutex_);
-  while (const std::size_t size = device_->read(buffer)) {
-    const std::optional<Ipv4Header> header = parse_ipv4(buffer.first(size));
-    if (!header) continue;
-    if (header->protocol == IPPROTO_TCP && destinations_.contains(header->destination)) return size;
-    if (const auto refusal = refusal_of(buffer.first(size))) device_->write(*refusal);
-  }
-  return 0;
-}
 
 std::string kubernetes_cannot(Capability capability) {
   switch (capability) {

@@ -11,7 +11,7 @@
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 #include "live/backend_keys.hpp"
-#include "live/kubernetes/pod_node.hpp"
+#include "live/kubernetes/pod_actions.hpp"
 
 namespace faultrig::live {
 namespace {

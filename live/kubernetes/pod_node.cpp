@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "checkers/history/json.hpp"
 #include "live/agent/pod_programs.hpp"
 
 namespace faultrig::live {
@@ -43,16 +42,6 @@ class PodAgentStream final : public AgentStream {
   const PodFacts pod_;
   std::optional<KubectlStream> stream_;
 };
-
-constexpr std::chrono::milliseconds exit_log_delay{500};
-// The supervisor explains an exit within two seconds.
-constexpr std::chrono::milliseconds exit_display_time{2'500};
-
-// kubelet sends SIGTERM after a failed probe, and SIGKILL after the grace period.
-bool looks_like_probe_failure(const ContainerFacts& container, const ContainerExit& exit) {
-  return container.has_liveness_probe && exit.reason != "OOMKilled" &&
-         (exit.code == 0 || exit.code == 137 || exit.code == 143);
-}
 
 }  // namespace
 
@@ -223,155 +212,6 @@ std::vector<std::string> PodNode::remarks() {
     all.push_back(fmt::format("{} also has an IPv6 address, which partitions do not cut", who));
   }
   return all;
-}
-
-void ContainerExits::observe(const PodFacts& pod, bool is_initial, Moment now) {
-  if (shown_since_ && now > *shown_since_ + exit_display_time) finish_showing(now);
-  for (const ContainerFacts& container : pod.containers) {
-    for (const ContainerExit& exit : container.exits) {
-      const bool is_new = seen_.insert(exit.id).second;
-      if (!is_new || is_initial || pod.is_terminating || was_killed(exit.id)) continue;
-      if (looks_like_probe_failure(container, exit)) {
-        ++probe_restarts_;
-        continue;
-      }
-      if (pending_.empty()) waiting_since_ = now;
-      pending_.push_back({container.name, exit});
-    }
-    const auto first = std::ranges::find(pending_, container.name, &Pending::container);
-    std::int64_t& readable =
-        logs_.try_emplace(container.name, is_initial ? container.restarts : 0).first->second;
-    if (is_held_) continue;
-    readable = first == pending_.end() ? container.restarts
-                                       : std::min(container.restarts, first->exit.restart);
-  }
-}
-
-void ContainerExits::note_kill(const std::vector<std::string>& groups, Moment now) {
-  finish_showing(now);
-  killed_groups_.insert(killed_groups_.end(), groups.begin(), groups.end());
-  is_held_ = true;
-}
-
-void ContainerExits::release(Moment now) {
-  finish_showing(now);
-  is_held_ = false;
-  waiting_since_ = now;
-}
-
-bool ContainerExits::was_killed(const std::string& container_id) const {
-  return !container_id.empty() && std::ranges::any_of(killed_groups_, [&](const std::string& text) {
-    return text.find(container_id) != std::string::npos;
-  });
-}
-
-std::optional<std::string> ContainerExits::show(Moment now) {
-  if (is_held_ || pending_.empty() || now < waiting_since_ + exit_log_delay) return std::nullopt;
-  if (!shown_since_) shown_since_ = now;
-  const ContainerExit& exit = pending_.front().exit;
-  return fmt::format("exit {}{}", exit.code, exit.reason == "OOMKilled" ? " (OOMKilled)" : "");
-}
-
-void ContainerExits::finish_showing(Moment now) {
-  if (!shown_since_) return;
-  pending_.pop_front();
-  shown_since_.reset();
-  waiting_since_ = now;
-}
-
-int PodActions::begin(const std::string& name, PodNode& node) {
-  const int id = ++last_id_;
-  std::vector<PodNode*> targets;
-  std::string refusal = id_ == 0 ? "" : fmt::format("the previous {} has not finished", name_);
-  for (const auto& one : nodes_) {
-    if (name == rolling_restart_action || one.get() == &node) targets.push_back(one.get());
-    if (!refusal.empty()) continue;
-    if (one->is_away()) refusal = fmt::format("pod {} is still being replaced", one->pod().name);
-    if (one->pod().owner_uid.empty()) {
-      refusal = fmt::format("pod {} has no controller that would replace it", one->pod().name);
-    }
-  }
-  if (!refusal.empty()) {
-    results_[id] = {false, "not started, because " + refusal};
-    return id;
-  }
-  id_ = id;
-  name_ = name;
-  remaining_ = std::move(targets);
-  victim_ = {};
-  remaining_.back()->is_being_deleted = true;
-  return id;
-}
-
-std::optional<ActionResult> PodActions::result(int id) const {
-  const auto found = results_.find(id);
-  return found == results_.end() ? std::nullopt : std::optional(found->second);
-}
-
-void PodActions::cancel(int id) {
-  if (id != id_) return;
-  remaining_ = {remaining_.back()};
-  if (call_) return;
-  if (victim_.uid.empty()) remaining_.back()->is_being_deleted = false;
-  finish(false, "cancelled");
-}
-
-void PodActions::tend() {
-  if (id_ == 0) return;
-  if (victim_.uid.empty()) return request_deletion();
-  if (call_) {
-    const std::optional<KubectlResult> result = call_->poll();
-    if (!result) return;
-    call_.reset();
-    if (!result->has_succeeded) {
-      remaining_.back()->is_being_deleted = false;
-      const bool is_budget = result->errors.find("disruption budget") != std::string::npos;
-      return finish(false, is_budget ? fmt::format("a PodDisruptionBudget refused to evict pod {}",
-                                                   victim_.name)
-                                     : result->errors);
-    }
-  }
-  await_replacement();
-}
-
-void PodActions::request_deletion() {
-  victim_ = remaining_.back()->pod();
-  if (name_ != evict_pod_action) {
-    const std::vector<std::string> deletion = {"delete", "pod", victim_.name, "--wait=false"};
-    call_.emplace(kubectl_, deletion);
-    return;
-  }
-  const std::vector<std::string> eviction = {
-      "create", "--raw", fmt::format("{}/{}/eviction", kubectl_.pods_path(), victim_.name),
-      "--filename=-"};
-  call_.emplace(kubectl_, eviction,
-                to_json(Value::map({{"apiVersion", "policy/v1"},
-                                    {"kind", "Eviction"},
-                                    {"metadata", Value::map({{"name", victim_.name}})}})));
-}
-
-void PodActions::await_replacement() {
-  const PodFacts& pod = remaining_.back()->pod();
-  const bool is_replaced = pod.uid != victim_.uid;
-  if (name_ != rolling_restart_action) {
-    if (!is_replaced && !pod.is_terminating) return;
-    const bool is_gone = is_replaced || remaining_.back()->is_gone();
-    return finish(true, fmt::format("pod {} at {} {} {}", victim_.name, victim_.address,
-                                    is_gone ? "was" : "is being",
-                                    name_ == evict_pod_action ? "evicted" : "deleted"));
-  }
-  if (!is_replaced || !pod.is_ready || remaining_.back()->is_away()) return;
-  remaining_.pop_back();
-  if (remaining_.empty()) {
-    return finish(true, fmt::format("all {} pods were replaced in turn", nodes_.size()));
-  }
-  victim_ = {};
-  remaining_.back()->is_being_deleted = true;
-}
-
-void PodActions::finish(bool has_succeeded, std::string output) {
-  results_[std::exchange(id_, 0)] = {has_succeeded, std::move(output)};
-  remaining_.clear();
 }
 
 }  // namespace faultrig::live

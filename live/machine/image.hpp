@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "live/machine/host_files.hpp"
+#include "live/machine/kernel.hpp"
 
 namespace faultrig::live {
 

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "live/machine/image.hpp"
+#include "live/machine/kernel.hpp"
 
 namespace faultrig::live {
 

@@ -14,6 +14,7 @@
 #include "live/node/member_tellers.hpp"
 #include "live/node_commands.hpp"
 #include "live/spawn/boot_time.hpp"
+#include "live/ssh/ssh_config.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -1,4 +1,4 @@
-#include "live/ssh/deployment.hpp"
+#include "live/ssh/ssh_config.hpp"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "harness/errors.hpp"
-#include "live/host/programs.hpp"
+#include "live/host/child_command.hpp"
 
 namespace faultrig::live {
 namespace {

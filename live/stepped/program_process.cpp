@@ -20,7 +20,6 @@
 #include <fstream>
 #include <limits>
 #include <map>
-#include <string>
 #include <utility>
 #include <vector>
 
@@ -28,58 +27,13 @@
 #include "harness/errors.hpp"
 #include "live/spawn/posix.hpp"
 #include "live/spawn/process_stat.hpp"
+#include "live/stepped/go_crash.hpp"
 #include "live/stepped/process_tree.hpp"
 #include "live/stepped/program_pool.hpp"
+#include "live/stepped/shared_core.hpp"
 
 namespace faultrig::live {
-
-// Whether the programs of a simulation start processes without end.
-//
-// All nodes have their processes out of one number (RLIMIT_NPROC of one user), and are one program:
-// whoever is asked is to blame, though another may have taken them all.
-
-// In words, of the programs below this process; empty when they have not. Reads two files for every
-// process of the machine.
-std::string used_up_processes();
-
 namespace {
-
-// The first element of the import paths in Go's library in which a program's mistake shows up.
-constexpr std::string_view go_library[] = {
-    "bufio", "bytes",   "container", "context", "encoding", "fmt",     "internal", "io",
-    "log",   "maps",    "math",      "os",      "panic",    "reflect", "runtime",  "slices",
-    "sort",  "strconv", "strings",   "sync",    "syscall",  "time"};
-
-bool is_go_crash_message(std::string_view line) {
-  return line.starts_with("panic: ") || line.starts_with("fatal error: ");
-}
-
-std::string_view take_output_line(std::string_view& text) {
-  const std::string_view line = text.substr(0, text.find('\n'));
-  text.remove_prefix(std::min(text.size(), line.size() + 1));
-  return line;
-}
-
-bool is_program_frame(std::string_view function, std::string_view location) {
-  const std::string_view package = function.substr(0, function.find_first_of("./("));
-  const bool is_kit = function.find("/faultrig/") != std::string_view::npos ||
-                      function.find("/faultrig.") != std::string_view::npos ||
-                      location.find("/faultrig/mit/") != std::string_view::npos ||
-                      location.find("/faultrig.go:") != std::string_view::npos;
-  return !is_kit && std::ranges::count(go_library, package) == 0 &&
-         !function.starts_with("created by ") && !location.starts_with('<');
-}
-
-// The first goroutine is the one that crashed.
-std::string_view innermost_program_frame(std::string_view stack) {
-  for (std::string_view function, line; !(line = take_output_line(stack)).empty();
-       function = line) {
-    if (!line.starts_with('\t')) continue;
-    const std::string_view location = line.substr(1, line.find(" +0x") - 1);
-    if (is_program_frame(function, location)) return location.substr(0, location.find(" fp="));
-  }
-  return {};
-}
 
 constexpr int few_processes = 5;  // of one node
 
@@ -201,29 +155,10 @@ void never_wait(const Descriptor& descriptor) {
   ::fcntl(descriptor.get(), F_SETFL, ::fcntl(descriptor.get(), F_GETFL) | O_NONBLOCK);
 }
 
-}  // namespace
-
-std::size_t find_go_crash(std::string_view output) {
-  for (std::string_view rest = output; !rest.empty();) {
-    const std::size_t at = output.size() - rest.size();
-    if (is_go_crash_message(take_output_line(rest))) return at;
-  }
-  return std::string_view::npos;
-}
-
-std::string summarize_go_crash(std::string_view output) {
-  std::string_view message;
-  while (!output.empty()) {
-    const std::string_view line = take_output_line(output);
-    if (is_go_crash_message(line)) message = line;
-    if (message.empty() || !line.starts_with("goroutine ") || !line.ends_with(':')) continue;
-    const std::string_view frame = innermost_program_frame(output);
-    if (frame.empty()) return printable(message);
-    return fmt::format("{} at {}", printable(message), printable(frame));
-  }
-  return "";
-}
-
+// Returns a message if the programs below this process have used up their processes, and otherwise
+// an empty string. All nodes share one user's RLIMIT_NPROC and run the same program, so the node
+// that is being stepped is blamed, even if another one took them all.
+// Cost: reads two files for every process of the host.
 std::string used_up_processes() {
   const std::map<pid_t, ProcessStat> below = processes_from({::getpid()});
   std::map<std::size_t, std::vector<pid_t>> by_limit;  // those who confine it have another one
@@ -240,6 +175,8 @@ std::string used_up_processes() {
   return fmt::format("it starts processes without end: all nodes together have {}, and may have {}",
                      all.size(), most);
 }
+
+}  // namespace
 
 void ProgramActivity::look(pid_t program, std::chrono::milliseconds since_last) {
   std::map<pid_t, long long> ticks;

@@ -2,20 +2,14 @@
 
 #include <fmt/format.h>
 #include <signal.h>  // NOLINT(modernize-deprecated-headers): sigaction and timers are POSIX's
-#include <sys/syscall.h>
-#include <time.h>  // NOLINT(modernize-deprecated-headers)
-#include <unistd.h>
+#include <time.h>    // NOLINT(modernize-deprecated-headers)
 
-#include <algorithm>
-#include <cerrno>
 #include <stdexcept>
 #include <utility>
-#include <variant>
 
 #include "checkers/history/json.hpp"
 #include "harness/client.hpp"
 #include "harness/errors.hpp"
-#include "harness/node/maelstrom_services.hpp"
 #include "harness/node/simulated_target.hpp"
 #include "live/stepped/lingering.hpp"
 #include "live/stepped/protocol.hpp"
@@ -65,52 +59,6 @@ std::string in_words(const Input& input) {
   }
   return "it was handed `init`";
 }
-
-using std::chrono::milliseconds;
-
-constexpr std::int64_t max_per_instant = 20'000;
-constexpr std::int64_t max_per_window = 100'000;
-
-// What a node may send and write upon messages: for each node of the cluster at once and more every
-// second, and for every request of a client to any node.
-constexpr std::int64_t max_burst = 3'000;
-constexpr std::int64_t a_second = 2'000;
-constexpr std::int64_t a_request = 100;
-
-// To all nodes in this thread, in all their lives: one that begins again may have to be told all
-// that the others were.
-thread_local std::int64_t requests = 0;
-
-bool calls_forth_inputs(const Effect& effect) {
-  return std::holds_alternative<SendEffect>(effect) || std::holds_alternative<DiskWrite>(effect);
-}
-
-constexpr long interval_ns = 250'000'000;
-
-int wake_up_signal() { return SIGRTMIN + 5; }
-
-void do_nothing(int /*signal*/) {}
-
-timer_t start_timer() {
-  struct sigaction action {};
-  action.sa_handler = do_nothing;  // without SA_RESTART
-  ::sigaction(wake_up_signal(), &action, nullptr);
-  sigevent event{};
-  event.sigev_notify = SIGEV_THREAD_ID;
-  event.sigev_signo = wake_up_signal();
-  event._sigev_un._tid = static_cast<pid_t>(::syscall(SYS_gettid));
-  timer_t timer{};
-  if (::timer_create(CLOCK_MONOTONIC, &event, &timer) != 0) {
-    throw EnvironmentError("could not create", "a timer", errno);
-  }
-  const timespec interval{0, interval_ns};
-  const itimerspec times{interval, interval};
-  ::timer_settime(timer, 0, &times, nullptr);
-  return timer;
-}
-
-thread_local int users = 0;
-thread_local timer_t timer_of_thread{};
 
 }  // namespace
 
@@ -253,67 +201,6 @@ std::string SteppedNode::describe() const {
 
 std::unique_ptr<Node> SteppedNode::clone() const {
   throw std::logic_error("a program cannot be copied");
-}
-
-StormWatch::StormWatch(std::vector<NodeName> nodes, NodeTime now)
-    : nodes_(std::move(nodes)),
-      began_(now),
-      windows_{Window{milliseconds(1), max_per_instant, now, 0},
-               Window{milliseconds(100), max_per_window, now, 0}} {}
-
-void StormWatch::begin_run() { requests = 0; }
-
-// Messages may be many at once: after a pause a node is handed all that came meanwhile.
-std::string StormWatch::after_timer(NodeTime now) {
-  for (Window& window : windows_) {
-    if (now - window.began >= window.length) {
-      window.began = now;
-      window.timers = 0;
-    }
-    if (++window.timers < window.max_timers) continue;
-    return fmt::format(
-        "it is busy without end ({} timers within {} ms of simulated time): does it set timers of "
-        "no length, again and again?",
-        window.timers, window.length.count());
-  }
-  return "";
-}
-
-std::string StormWatch::after(NodeTime now, const Input& input, const Effects& effects) {
-  if (std::holds_alternative<TimerFired>(input)) return after_timer(now);
-  count_answers(input, effects);
-  const std::chrono::duration<double> age = now - began_;
-  const auto by_time =
-      max_burst + static_cast<std::int64_t>(static_cast<double>(a_second) * age.count());
-  if (answers_ <= static_cast<std::int64_t>(nodes_.size()) * by_time + a_request * requests) {
-    return "";
-  }
-  return fmt::format(
-      "it answers messages with messages without end ({} messages and writes in the first {:.2f} s "
-      "of its life)",
-      answers_, age.count());
-}
-
-// Timers take their time, and clients ask no more than they do.
-void StormWatch::count_answers(const Input& input, const Effects& effects) {
-  if (std::holds_alternative<Start>(input)) return;
-  if (const auto* received = std::get_if<MessageReceived>(&input)) {
-    const std::string& src = received->message.src;
-    if (std::ranges::count(nodes_, src) == 0 && !is_maelstrom_service(src)) {
-      ++requests;
-      return;
-    }
-  }
-  answers_ += std::ranges::count_if(effects.all(), calls_forth_inputs);
-}
-
-WakeUps::WakeUps() {
-  if (users == 0) timer_of_thread = start_timer();
-  ++users;
-}
-
-WakeUps::~WakeUps() {
-  if (--users == 0) ::timer_delete(timer_of_thread);
 }
 
 }  // namespace faultrig::live

@@ -1,4 +1,4 @@
-#include "live/switch/switch.hpp"
+#include "live/switch/capture.hpp"
 
 #include <cerrno>
 #include <cstring>

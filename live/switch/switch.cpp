@@ -24,6 +24,7 @@
 #include "checkers/history/invariant.hpp"
 #include "harness/errors.hpp"
 #include "live/clock/run_time.hpp"
+#include "live/switch/capture.hpp"
 #include "live/switch/descriptor.hpp"
 #include "live/switch/forwarding.hpp"
 

@@ -13,6 +13,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "live/machine/kernel.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "live/machine/work_folder.hpp"
 #include "runner/bundled.hpp"

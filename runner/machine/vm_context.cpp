@@ -21,6 +21,7 @@
 #include "harness/stored_files.hpp"
 #include "live/machine/guest_wire.hpp"
 #include "live/machine/image.hpp"
+#include "live/machine/kernel.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "live/machine/sha256.hpp"
 #include "live/node_commands.hpp"

@@ -8,7 +8,7 @@
 #include "live/clients/catalog.hpp"
 #include "live/clients/etcd.hpp"
 #include "live/clients/secrets.hpp"
-#include "live/switch/switch.hpp"
+#include "live/switch/capture.hpp"
 #include "tests/clients/client_support.hpp"
 #include "tests/live/live_support.hpp"
 

@@ -6,6 +6,7 @@
 #include <deque>
 
 #include "live/compose/compose_file.hpp"
+#include "live/compose/logins.hpp"
 
 namespace faultrig::live {
 namespace {

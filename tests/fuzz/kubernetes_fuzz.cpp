@@ -6,6 +6,8 @@
 
 #include "checkers/history/json.hpp"
 #include "live/agent/pod_host.hpp"
+#include "live/agent/pod_logs.hpp"
+#include "live/kubernetes/container_exits.hpp"
 #include "live/kubernetes/pod_node.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

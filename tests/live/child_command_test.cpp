@@ -1,8 +1,7 @@
-#include "live/host/programs.hpp"
-
 #include <gtest/gtest.h>
 
 #include "harness/errors.hpp"
+#include "live/host/child_command.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -11,6 +11,7 @@
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
 #include "live/clients/json_lines.hpp"
+#include "live/leader_hint.hpp"
 #include "tests/harness/generators/limit_support.hpp"
 #include "tests/live/loopback_support.hpp"
 

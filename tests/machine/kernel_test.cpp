@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/errors.hpp"
+#include "live/machine/kernel.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig::live {

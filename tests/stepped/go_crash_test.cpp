@@ -1,7 +1,7 @@
 // The message and the line of a Go program's crash.
-#include "live/stepped/program_process.hpp"
-
 #include <gtest/gtest.h>
+
+#include "live/stepped/go_crash.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -11,6 +11,7 @@
 #include "live/stepped/process_tree.hpp"
 #include "live/stepped/stepped_node.hpp"
 #include "live/stepped/timeouts.hpp"
+#include "live/stepped/wake_ups.hpp"
 
 namespace faultrig::live {
 namespace {

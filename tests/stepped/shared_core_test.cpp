@@ -1,4 +1,5 @@
 // Threads that compute on one core part, though each is bound.
+#include "live/stepped/shared_core.hpp"
 #include "live/stepped/program_pool.hpp"
 
 #include <gtest/gtest.h>

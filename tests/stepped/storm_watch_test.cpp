@@ -1,11 +1,11 @@
 // What is without end is found, and honest work is not, however much of it there is.
-#include "live/stepped/stepped_node.hpp"
-
 #include <gtest/gtest.h>
 
 #include <chrono>
 #include <memory>
 #include <optional>
+
+#include "live/stepped/storm_watch.hpp"
 
 namespace faultrig::live {
 namespace {

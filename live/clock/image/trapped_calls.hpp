@@ -20,6 +20,8 @@
 // clang-format on
 
 #include "live/clock/image/readings.hpp"
+#include "live/clock/image/stalls.hpp"
+#include "live/clock/image/timers.hpp"
 #include "live/clock/image/waits.hpp"
 
 namespace {

@@ -13,6 +13,8 @@
 #include <vector>
 
 #include "harness/store.hpp"
+#include "live/disk/backing_folder.hpp"
+#include "live/disk/power_model.hpp"
 #include "tests/live/live_support.hpp"
 
 namespace faultrig::live {

@@ -1,8 +1,8 @@
-#include "live/docker/images.hpp"
-
 #include <gtest/gtest.h>
 
 #include <vector>
+
+#include "live/docker/ignored_files.hpp"
 
 namespace faultrig::live {
 namespace {

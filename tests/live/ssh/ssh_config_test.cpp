@@ -6,6 +6,7 @@
 
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "live/ssh/ssh_config.hpp"
 #include "tests/live/live_support.hpp"
 
 namespace faultrig::live {

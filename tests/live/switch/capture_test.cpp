@@ -11,6 +11,7 @@
 #include <stdexcept>
 
 #include "harness/errors.hpp"
+#include "live/switch/capture.hpp"
 #include "tests/live/switch/capture_support.hpp"
 
 namespace faultrig::live {

@@ -1,4 +1,4 @@
-#include "live/disk/fuse_replies.hpp"
+#include "live/disk/held_thread.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -64,34 +64,6 @@ bool is_in_fsync(int proc, pid_t thread) {
 }
 
 }  // namespace
-
-FolderEntries::FolderEntries(int folder) {
-  const int opened = ::openat(folder, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (opened < 0) return;
-  entries_ = ::fdopendir(opened);
-  if (entries_ == nullptr) ::close(opened);
-}
-
-FolderEntries::~FolderEntries() {
-  if (entries_ != nullptr) ::closedir(entries_);
-}
-
-void FolderEntries::go_to(off_t offset) {
-  if (offset == passed_ && offset != 0) return;
-  ::seekdir(entries_, offset);
-  next_ = nullptr;
-  passed_ = offset;
-}
-
-const dirent* FolderEntries::next() {
-  if (next_ == nullptr) next_ = ::readdir(entries_);
-  return next_;
-}
-
-void FolderEntries::pass() {
-  passed_ = next_->d_off;
-  next_ = nullptr;
-}
 
 HeldThread::HeldThread(int proc, pid_t thread)
     : thread_(thread),

@@ -1,36 +1,3 @@
-// Helpers for two FUSE requests: reading a directory in pieces, and holding a thread in fsync.
-#pragma once
-
-#include <dirent.h>
-#include <sys/types.h>
-
-namespace faultrig::live {
-
-// A cursor over a directory, for FUSE's readdir. The kernel reads a directory in batches, and an
-// entry that did not fit into one batch must be the first of the next.
-
-class FolderEntries {
- public:
-  // Opens the directory that the descriptor refers to. On failure, `are_open` returns false and
-  // errno is set.
-  explicit FolderEntries(int folder);
-  ~FolderEntries();
-  FolderEntries(const FolderEntries&) = delete;
-  FolderEntries& operator=(const FolderEntries&) = delete;
-  bool are_open() const { return entries_ != nullptr; }
-
-  // Seeks to just after the entry with this `d_off`. An offset of 0 rewinds, which makes new
-  // entries visible.
-  void go_to(off_t offset);
-  const dirent* next();  // returns the current entry without advancing; nullptr at the end
-  void pass();           // advances to the following entry
-
- private:
-  DIR* entries_ = nullptr;
-  const dirent* next_ = nullptr;
-  off_t passed_ = 0;
-};
-
 // Keeps a thread from returning from fsync(2) after the file system has answered the call.
 //
 // Idea: Linux locks a file for as long as a FUSE server works on its fsync, so nothing could be
@@ -38,6 +5,11 @@ class FolderEntries {
 // them. So the server answers at once, which releases the lock, and ptrace(2) stops the caller on
 // its way back to the program. Unlike a preloaded library, this also reaches static programs. Cost:
 // two reads in /proc and four system calls for each slow sync.
+#pragma once
+
+#include <sys/types.h>
+
+namespace faultrig::live {
 
 // Must be destroyed by the thread that created it, after the call has been answered.
 class HeldThread {

@@ -1,0 +1,62 @@
+// Decides which exits of a pod's containers are reported to the supervisor, and when. It does no
+// I/O.
+//
+// kubelet restarts containers on its own, and the API reports an exit late or only as `lastState`.
+// The supervisor instead expects to see each exit while the log still ends with that process's
+// final output. So an exit is queued and shown for a moment, and the log of the container's next
+// process is held back until then. Exits that faultrig or a liveness probe caused are not shown.
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "live/kubernetes/pod_facts.hpp"
+
+namespace faultrig::live {
+
+class ContainerExits {
+ public:
+  using Moment = std::chrono::steady_clock::time_point;
+
+  // Queues the new exits in a pod's status. With `is_initial`, they count as having happened before
+  // the run.
+  void observe(const PodFacts& pod, bool is_initial, Moment now);
+  // Call this when the pod is gone, since its successor counts restarts from zero.
+  void forget_pod() { logs_.clear(); }
+  // `groups` are the control groups of the processes that we killed. Until `release`, the
+  // supervisor regards the node as down and does not look for exits.
+  void note_kill(const std::vector<std::string>& groups, Moment now);
+  void release(Moment now);
+  bool is_held() const { return is_held_; }
+  bool was_killed(const std::string& container_id) const;
+
+  // Returns the exit to report at this moment, such as "exit 2", if there is one.
+  std::optional<std::string> show(Moment now);
+  bool has_pending() const { return !pending_.empty(); }
+  // For each container, the last restart whose log may be read.
+  const std::map<std::string, std::int64_t>& readable_logs() const { return logs_; }
+  int probe_restarts() const { return probe_restarts_; }
+
+ private:
+  struct Pending {
+    std::string container;
+    ContainerExit exit;
+  };
+  void finish_showing(Moment now);
+
+  std::set<std::string> seen_;  // the ids of containers that have exited
+  std::vector<std::string> killed_groups_;
+  std::deque<Pending> pending_;
+  Moment waiting_since_;  // the first pending exit waits for its log
+  std::optional<Moment> shown_since_;
+  std::map<std::string, std::int64_t> logs_;
+  bool is_held_ = false;
+  int probe_restarts_ = 0;
+};
+
+}  // namespace faultrig::live

@@ -1,0 +1,17 @@
+// Interrupts a thread several times a second. A blocked `read` then fails with EINTR, and the
+// caller can check whether to keep waiting. A `poll` before every `read` would work too, but would
+// slow a node down by a tenth.
+#pragma once
+
+namespace faultrig::live {
+
+// While this exists, any blocking system call of the thread that created it may be interrupted.
+class WakeUps {
+ public:
+  WakeUps();
+  ~WakeUps();
+  WakeUps(const WakeUps&) = delete;
+  WakeUps& operator=(const WakeUps&) = delete;
+};
+
+}  // namespace faultrig::live
