@@ -1,16 +1,16 @@
-// The trapped calls that depend on time: waits, timers and stalls.
+// The trapped calls that wait with a timeout, executed so that the timeout passes by the node's
+// clock. The kernel still makes each call and decides its result; only the time that it is given
+// differs.
 #pragma once
 
 #include "live/clock/image/call.hpp"
-
-// Calls that wait with a timeout, made so that the timeout passes by the node's clock. The call is
-// the kernel's each time, and so is its result; only the time that the kernel is given differs.
 
 namespace {
 
 constexpr std::int64_t longest_slice = second / 10;
 
-// For a deadline on `clock`. A wall clock may jump meanwhile, so that wait is made in slices.
+// Makes a call whose argument number `place` is an absolute deadline on `clock`. A wall clock may
+// jump meanwhile, so such a wait is split into slices.
 __attribute__((noinline)) long wait_until(Call& call, int place, long clock) {
   Argument argument(call, place);
   if (argument.given() == 0 || !is_readable(argument.given(), sizeof(timespec))) return call.make();
@@ -23,7 +23,7 @@ __attribute__((noinline)) long wait_until(Call& call, int place, long clock) {
   const std::int64_t deadline = bounded_time(end);
   argument.replace(&end);
   while (true) {
-    // The setting is read first: a time from before it was made would be pushed by it too.
+    // Read the setting first, so that it is never applied to a time from before it was made.
     const faultrig::WallClock lie = clock_page.read();
     const std::int64_t kernel_now = true_time(clock);
     const std::int64_t host =
@@ -32,7 +32,7 @@ __attribute__((noinline)) long wait_until(Call& call, int place, long clock) {
                              : is_wall      ? run.wall_at(host)
                                             : monotonic_at(host);
     const bool is_due = (is_wall ? lie.at(now) : now) >= deadline;
-    // Also when it is due it is the kernel that says so: there may be something to be had at once.
+    // Make the call even if the deadline has passed, since it may succeed without waiting.
     end = {0, 1};
     if (!is_due) {
       const std::int64_t next =
@@ -104,7 +104,7 @@ class SavedSets {
   }
 
   const Call& call_;
-  long words_ = 0;  // of each set
+  long words_ = 0;  // the length of each set
   long copy_ = 0;
   bool is_saved_ = false;
 };
@@ -135,7 +135,7 @@ __attribute__((noinline)) long select_until_due(Call& call, int place, std::int6
   }
 }
 
-// The same for any call.
+// Like repeat_until_due, but it also repeats pselect6.
 long wait_for(Call& call, int place, long timed_out, std::int64_t& length) {
   // A slowdown is announced 100 ms ahead (slow_down_notice), so it cannot surprise a short wait.
   const faultrig::live::RunClock& run = clock_page.run;
@@ -145,13 +145,13 @@ long wait_for(Call& call, int place, long timed_out, std::int64_t& length) {
              : repeat_until_due(call, place, timed_out, length);
 }
 
-// Whether the kernel could write 16 bytes there, which it then has.
+// Returns whether the 16 bytes at `address` are writable. The test overwrites them.
 bool is_writable(long address) {
   return address != 0 && system_call(SYS_clock_getres, CLOCK_MONOTONIC, address, 0) == 0;
 }
 
-// For a timeout that is a relative timespec. The rest goes to `rest` after an interruption; if that
-// is the timeout itself, it always does.
+// Makes a call whose timeout is a relative timespec. The remaining time is stored at `rest`: after
+// an interruption for a sleep, and always for other calls.
 __attribute__((noinline)) long wait_relative(Call& call, int place, long timed_out, long rest = 0) {
   const long given = call.arguments[place];
   if (!clock_page.run.is_fast() || given == 0 || !is_readable(given, sizeof(timespec)) ||
@@ -257,153 +257,6 @@ long make_with_timeout(Call& call) {
     default:
       return call.make();
   }
-}
-
-}  // namespace
-
-// Timers and socket timeouts, whose times are converted once, when they are set. So a timer does
-// not follow a later jump of the wall clock, and keeps its period when a fast clock is slowed down.
-
-namespace {
-
-struct TimerSetting {
-  timespec interval, value;
-};
-
-// timer_settime and timerfd_settime. Which clock a timer is on is not ours to know: it is set far
-// ahead first, and what is left then tells what its clock reads.
-long set_wall_timer(const Call& call) {
-  const long given = call.arguments[2];
-  if (!is_readable(given, sizeof(TimerSetting))) return call.make();
-  TimerSetting setting = *at<const TimerSetting*>(static_cast<std::uint64_t>(given));
-  const bool disarms = setting.value.tv_sec == 0 && setting.value.tv_nsec == 0;
-  if (disarms || !is_valid(setting.value) || !is_valid(setting.interval)) return call.make();
-
-  constexpr std::int64_t ten_years = 315'360'000 * second, minute = 60 * second;
-  const faultrig::WallClock lie = clock_page.read();
-  const std::int64_t now = true_time(CLOCK_REALTIME);
-  const TimerSetting far{{0, 0}, in_seconds(now + ten_years)};
-  Call probe = call;
-  probe.arguments[2] = as_long(&far);
-  if (const long result = probe.make(); result != 0) return result;
-  TimerSetting left{};
-  const long get = call.number == SYS_timer_settime ? SYS_timer_gettime : SYS_timerfd_gettime;
-  system_call(get, call.arguments[0], as_long(&left), 0);
-  const std::int64_t shows = now + ten_years - in_nanoseconds(left.value);
-  if (shows > now - minute && shows < now + minute) {
-    const std::int64_t due = lie.when(bounded_time(setting.value), shows);
-    setting.value = in_seconds(due > 1 ? due : 1);  // nothing would disarm it
-  }
-  return system_call(call.number, call.arguments[0], call.arguments[1], as_long(&setting), 0);
-}
-
-// `fraction` is the unit of the second field in nanoseconds: 1 for a timespec, 1,000 for a timeval.
-// A time that is not zero stays so, since zero means never.
-void to_real_time(timespec& time, std::int64_t fraction) {
-  if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec >= second / fraction) return;
-  const std::int64_t length = bounded_time({time.tv_sec, time.tv_nsec * fraction});
-  time = in_seconds(clock_page.run.real_length(length, true_time(CLOCK_MONOTONIC)) + fraction - 1);
-  time.tv_nsec /= fraction;
-}
-
-// The reverse, for `count` times that the kernel has just written to `address`, which may be null.
-void to_run_time(long address, std::int64_t fraction, int count = 2) {
-  if (address == 0 || clock_page.run.slowed_at() != 0) return;
-  for (int i = 0; i < count; ++i) {
-    timespec& time = memory_at<timespec>(address + i * static_cast<long>(sizeof(timespec)));
-    if (time.tv_sec > second / 10) continue;  // years away, and too large to multiply
-    time = in_seconds((time.tv_sec * second + time.tv_nsec * fraction) * clock_page.run.speed);
-    time.tv_nsec /= fraction;
-  }
-}
-
-// timer_settime and timerfd_settime in a fast run, where every timer becomes a relative one.
-long set_fast_timer(Call call) {
-  if (!is_readable(call.arguments[2], sizeof(TimerSetting))) return call.make();
-  TimerSetting setting = memory_at<const TimerSetting>(call.arguments[2]);
-  const bool disarms = setting.value.tv_sec == 0 && setting.value.tv_nsec == 0;
-  if ((call.arguments[1] & TIMER_ABSTIME) != 0 && !disarms && is_valid(setting.value)) {
-    // We do not know the timer's clock, but no monotonic clock has reached the year 2001.
-    const std::int64_t host = true_time(CLOCK_MONOTONIC), deadline = bounded_time(setting.value);
-    const std::int64_t wall = clock_page.run.wall_at(host);
-    const std::int64_t left = deadline > second * second
-                                  ? clock_page.read().when(deadline, wall) - wall
-                                  : deadline - monotonic_at(host);
-    setting.value = in_seconds(left > 1 ? left : 1);
-    call.arguments[1] = 0;
-  }
-  to_real_time(setting.value, 1);
-  to_real_time(setting.interval, 1);
-  call.arguments[2] = as_long(&setting);
-  const long result = call.make();
-  if (result == 0) to_run_time(call.arguments[3], 1);
-  return result;
-}
-
-long set_interval_timer(Call call) {
-  if (!is_readable(call.arguments[1], sizeof(TimerSetting))) return call.make();
-  TimerSetting setting = memory_at<const TimerSetting>(call.arguments[1]);
-  to_real_time(setting.value, 1'000);
-  to_real_time(setting.interval, 1'000);
-  call.arguments[1] = as_long(&setting);
-  const long result = call.make();
-  if (result == 0) to_run_time(call.arguments[2], 1'000);
-  return result;
-}
-
-long set_alarm(unsigned seconds) {
-  TimerSetting setting{{0, 0}, {seconds, 0}}, old{};
-  set_interval_timer({SYS_setitimer, {ITIMER_REAL, as_long(&setting), as_long(&old), 0, 0, 0}});
-  return old.value.tv_sec + (old.value.tv_nsec > 0 ? 1 : 0);
-}
-
-long set_socket_timeout(Call call) {
-  if (!is_readable(call.arguments[3], sizeof(timespec))) return call.make();
-  timespec timeout = memory_at<const timespec>(call.arguments[3]);
-  to_real_time(timeout, 1'000);
-  call.arguments[3] = as_long(&timeout);
-  return call.make();
-}
-
-long get_socket_timeout(const Call& call) {
-  const long result = call.make();
-  if (result == 0 && memory_at<const unsigned>(call.arguments[4]) == sizeof(timeval)) {
-    to_run_time(call.arguments[3], 1'000, 1);
-  }
-  return result;
-}
-
-long get_timer(const Call& call) {
-  const long result = call.make();
-  if (result == 0) to_run_time(call.arguments[1], call.number == SYS_getitimer ? 1'000 : 1);
-  return result;
-}
-
-}  // namespace
-
-// Holds up the calling thread now and then, as the fault `stall` asks (StallState in
-// clock_page.hpp).
-
-namespace {
-
-// Lengths are spread evenly over ten powers of two, since we do not know the width of a race.
-__attribute__((noinline)) void maybe_stall() {
-  faultrig::live::StallState& stalls = clock_page.stalls;
-  const std::int64_t percent = __atomic_load_n(&stalls.percent, __ATOMIC_RELAXED);
-  if (percent == 0) return;
-  const std::int64_t host = true_time(CLOCK_MONOTONIC);
-  // The finalizer of SplitMix64, over the time.
-  auto random = static_cast<std::uint64_t>(host);
-  random = (random ^ (random >> 30)) * 0xbf58'476d'1ce4'e5b9;
-  random = (random ^ (random >> 27)) * 0x94d0'49bb'1331'11eb;
-  random ^= random >> 31;
-  if (static_cast<std::int64_t>(random % 100) >= percent) return;
-  const std::int64_t top =
-      __atomic_load_n(&stalls.max_length, __ATOMIC_RELAXED) >> (random >> 16) % 10;
-  const std::int64_t length = top - top / 512 * static_cast<std::int64_t>(random >> 56);
-  __atomic_fetch_add(&stalls.count, 1, __ATOMIC_RELAXED);
-  const timespec real = in_seconds(clock_page.run.real_length(length, host));
-  system_call(SYS_nanosleep, as_long(&real), 0, 0);
 }
 
 }  // namespace

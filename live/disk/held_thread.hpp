@@ -1,34 +1,3 @@
-// Helpers for two FUSE requests: reading a directory in pieces, and holding a thread in fsync.
-#pragma once
-
-#include <dirent.h>
-#include <sys/types.h>
-
-namespace faultrig::live {
-
-// The entries of an open folder, one by one, as its reader goes through them in pieces: an entry
-// that did not fit into a piece is the first one of the next.
-
-class FolderEntries {
- public:
-  // `folder`: a descriptor that names it. Where it cannot be read, errno says why.
-  explicit FolderEntries(int folder);
-  ~FolderEntries();
-  FolderEntries(const FolderEntries&) = delete;
-  FolderEntries& operator=(const FolderEntries&) = delete;
-  bool are_open() const { return entries_ != nullptr; }
-
-  // Behind the entry that has this `d_off`; 0: the beginning, and what is new is seen.
-  void go_to(off_t offset);
-  const dirent* next();  // the same one until it is passed; nullptr at the end
-  void pass();
-
- private:
-  DIR* entries_ = nullptr;
-  const dirent* next_ = nullptr;
-  off_t passed_ = 0;
-};
-
 // Keeps a thread from returning from fsync(2) after the file system has answered the call.
 //
 // Idea: Linux locks a file for as long as a FUSE server works on its fsync, so nothing could be
@@ -36,6 +5,11 @@ class FolderEntries {
 // them. So the server answers at once, which releases the lock, and ptrace(2) stops the caller on
 // its way back to the program. Unlike a preloaded library, this also reaches static programs. Cost:
 // two reads in /proc and four system calls for each slow sync.
+#pragma once
+
+#include <sys/types.h>
+
+namespace faultrig::live {
 
 // Must be destroyed by the thread that created it, after the call has been answered.
 class HeldThread {
