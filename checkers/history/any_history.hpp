@@ -1,4 +1,5 @@
-// Histories of any tool: the format is found by looking at the content, never at the file's name.
+// Reads a history written by faultrig or by another tool. The format is detected from the content,
+// never from the file's name.
 #pragma once
 
 #include <cstddef>
@@ -16,9 +17,9 @@
 namespace faultrig {
 
 enum class HistoryFormat {
-  jsonl,  // ours (jsonl.hpp)
-  json,   // maps with Jepsen's words, or one an operation (checkers/history/imports/map_events.hpp)
-  edn,    // the same in EDN: Jepsen's history.edn, Knossos, Porcupine's kv histories
+  jsonl,       // faultrig's own (jsonl.hpp)
+  json,        // one map for each event or operation (imports/map_events.hpp)
+  edn,         // the same in EDN: Jepsen's history.edn, Knossos, Porcupine's kv histories
   jepsen_log,  // checkers/history/imports/jepsen_log.hpp
   etcd_log,    // log_readers.hpp
   limo,        // log_readers.hpp
@@ -28,24 +29,25 @@ enum class HistoryFormat {
   lincheck,    // imports/lincheck_table.hpp
 };
 
-// "jsonl" ... as `--format` takes them. Nothing for an unknown word.
+// Parses a value of `--format`, such as "jsonl". Returns nullopt for an unknown name.
 std::optional<HistoryFormat> history_format_from(std::string_view word);
-// All of them: "jsonl, json, edn, jepsen-log, etcd-log, limo, drawing, sessions, csv, lincheck".
+// Returns the names of all formats, separated by commas: "jsonl, json, edn, jepsen-log, ...".
 std::string history_format_names();
 
+// A parsed history, with everything else that the reader learned from its file.
 struct AnyHistory {
   HistoryFormat format = HistoryFormat::jsonl;
   History history;
   std::vector<std::string> warnings;
-  std::string model;                           // where the text names it
-  std::string checker;                         // where the text names or implies one
-  std::map<std::string, std::string> options;  // of a drawing: model, initial ...
-  std::vector<NemesisEvent> nemesis = {};      // of another tool's history
-  bool has_real_time = true;  // false: only the order of each process means anything
-  // Which of several histories in one text: "second run, from line 12". Empty where it is alone.
+  std::string model;                           // the model that the file names, or empty
+  std::string checker;                         // the checker that it names or implies, or empty
+  std::map<std::string, std::string> options;  // checker options in the file, such as `initial`
+  std::vector<NemesisEvent> nemesis = {};      // the fault events of another tool's history
+  bool has_real_time = true;  // false if only the order within each process is known
+  // Identifies this history if the text holds several: "second run, from line 12". Otherwise empty.
   std::string part = {};
-  bool time_goes_back = false;  // in the lines of JSON, EDN or a table; a warning says where
-  bool is_excerpt = false;      // Elle's explanation, which shows only some transactions
+  bool time_goes_back = false;  // the file's timestamps decrease; a warning says where
+  bool is_excerpt = false;      // the text is an Elle explanation, with only some transactions
   SkippedInput skipped = {};
   std::vector<std::int64_t> final_reads = {};  // invocations marked `:final? true`, ascending
   // An order that real time cannot express: for each operation, the indices of earlier ones. Empty
@@ -54,11 +56,13 @@ struct AnyHistory {
 };
 
 struct ReadOptions {
-  std::optional<HistoryFormat> format = {};  // nothing: by content
+  std::optional<HistoryFormat> format = {};  // nullopt: detect it from the content
   Keyed keyed = Keyed::find_out;
-  std::string model =
-      {};  // asked for, where the text names none: some words mean another thing then
-  std::size_t most_bytes = std::numeric_limits<std::size_t>::max();  // of the text
+  // The model that the user chose, for a text that names none. It affects how some operation names
+  // are interpreted.
+  std::string model = {};
+  // the limit on the decoded text
+  std::size_t most_bytes = std::numeric_limits<std::size_t>::max();
   // Reads etcd's requests as gets, puts and deletes of single keys. Naming a model implies it.
   bool splits_etcd_requests = false;
   bool tries_fast_path = true;  // checkers/history/compact/compact_reader.hpp
@@ -66,17 +70,17 @@ struct ReadOptions {
   bool needs_real_time = true;
 };
 
-// What the text looks like; nothing when like none of them.
+// Detects the format of a text. Returns nullopt if it resembles none.
 std::optional<HistoryFormat> recognise_format(std::string_view text);
 
-// All histories in `content`, which may be in any encoding that
-// checkers/history/text/decoded_text.hpp knows, and stand among other text
-// (checkers/history/pasted/wrapped_history.hpp). Throws HistoryError, also where nobody can tell
-// one from two; HistoryTooLarge.
+// Parses all histories in `content`, which may be in any encoding that text/decoded_text.hpp
+// supports, and may be surrounded by other text (pasted/wrapped_history.hpp). `source` names the
+// file in messages. Throws HistoryTooLarge, or HistoryError if the text is malformed or it is
+// unclear where one history ends and the next begins.
 std::vector<AnyHistory> read_any_histories(std::string_view content, const std::string& source,
                                            const ReadOptions& options);
 
-// The only one. Throws HistoryError where there are several, too.
+// Parses a text that holds exactly one history. Also throws HistoryError if it holds several.
 AnyHistory read_any_history(std::string_view content, const std::string& source,
                             const ReadOptions& options);
 AnyHistory read_any_history(std::string_view text, const std::string& source,

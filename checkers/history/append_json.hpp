@@ -1,4 +1,4 @@
-// The writer of json.hpp for texts that are put together of parts: it adds to what is there.
+// Appends JSON to an existing string, for output that is built in parts. See to_json in json.hpp.
 #pragma once
 
 #include <string>
@@ -9,6 +9,7 @@
 namespace faultrig {
 
 void append_json(std::string& out, const Value& value);
+// Appends `text` as a quoted and escaped JSON string.
 void append_json_text(std::string& out, std::string_view text);
 
 }  // namespace faultrig

@@ -1,10 +1,10 @@
-// EDN, the notation of Clojure's tools, to Values: one form after the other, so that a file is read
-// in one pass and a cut-off end costs only the last form. All that Clojure prints is read, and what
-// people type into such files.
+// Parses EDN, Clojure's data notation, into Values. It reads one form at a time, so a file takes
+// one pass and truncation loses only the last form. It accepts everything that Clojure prints, and
+// what people commonly type by hand.
 //
 //   :ok                       a keyword, whose name is "ok"; not the text "ok"
-//   ok \a #inst "2026" #"a+"  text; also #'user/f and what only people can read (#object[...])
-//   #{2 1}                    a list in order, so that equal sets are equal
+//   ok \a #inst "2026" #"a+"  strings; so are #'user/f and unreadable forms (#object[...])
+//   #{2 1}                    a sorted list, so that equal sets are equal
 //   {:a 1, 2 3}               a map; its keys are text, without a colon
 //   [:r :x nil]               a step of a transaction: its first word, and a key that is a keyword,
 //                             become text, as the keys of maps do
@@ -12,7 +12,7 @@
 //   ##Inf ##NaN               text that looks like this
 //   #tag form, ^meta form     the form
 //
-// `...` stands for what a printer left out, so nothing with it is read.
+// `...` marks something that a printer left out, so a form that contains it is rejected.
 //
 // Source: the EDN format description at github.com/edn-format/edn, and clojure.core's printer.
 // Cost: linear.
@@ -34,43 +34,44 @@ struct EdnError : std::runtime_error {
   EdnError(std::int64_t line_number, const std::string& what, bool at_the_end)
       : std::runtime_error(what), line(line_number), is_cut_off(at_the_end) {}
   std::int64_t line;  // counts from 1
-  bool is_cut_off;    // the text ended inside a form: all before is whole
+  bool is_cut_off;    // the text ended inside a form; all earlier forms are complete
 };
 
 class EdnReader {
  public:
   explicit EdnReader(std::string_view text) : text_(text) {}
 
-  // The next form; nothing at the end. Nested at most 64 deep. Throws EdnError.
+  // Returns the next form, or nullopt at the end. Forms may be nested 64 deep. Throws EdnError.
   std::optional<Value> next();
-  // Steps over an opening `[` or `(`: what follows is read form by form until the end of that list,
-  // and then next() gives nothing. False, and nothing happens, when something else comes.
+  // Consumes an opening `[` or `(`, so that next() returns the elements of that list one by one,
+  // and then nullopt. Returns false and consumes no form if something else follows.
   bool enter_list();
-  // The line on which the last form began.
+  // Returns the line on which the last form began.
   std::int64_t line() const { return form_line_; }
-  // How much of the text has been read.
+  // Returns the number of bytes consumed.
   std::size_t position() const { return at_; }
   struct Comment {
     std::int64_t line;
     std::string_view text;
   };
-  // The comments and discarded forms that were skipped between the outermost forms so far.
+  // Returns the comments and discarded forms skipped between the outermost forms so far.
   const std::vector<Comment>& comments() const { return comments_; }
 
  private:
   static constexpr int maximum_depth = 64;
 
+  // Throws EdnError.
   [[noreturn]] void refuse(const std::string& what, bool is_cut_off = false) const;
   bool is_at_end() const { return at_ >= text_.size(); }
   char peek() const { return text_[at_]; }
   void advance();
-  // White space, commas, comments and discarded forms.
+  // Skips white space, commas, comments and discarded forms.
   void skip_blank(int depth);
-  // The form after the tag or whatever `after` names.
+  // Reads the form that must follow a tag or another prefix, which `after` names in errors.
   Value read_next(int depth, std::string_view after);
   Value read_form(int depth);
   Value::List read_items(char closing, int depth);
-  // The keys get the space before their names, if it is not empty.
+  // Reads a map. A nonempty `space` is a Clojure namespace, which is prefixed to the keys.
   Value read_map(int depth, std::string_view space = "");
   Value read_string();
   Value read_pattern();
@@ -86,16 +87,16 @@ class EdnReader {
   std::size_t at_ = 0;
   std::int64_t line_ = 1;
   std::int64_t form_line_ = 1;
-  char entered_closing_ = 0;
-  bool has_left_ = false;
+  char entered_closing_ = 0;  // the bracket that closes the list of enter_list(), or 0
+  bool has_left_ = false;     // that list has ended
   std::vector<Comment> comments_;
-  Value::List items_;  // of the lists that are open, one after the other
+  Value::List items_;  // a stack of the items of the unfinished lists
 };
 
-// Whether a list of three items that starts with `first` is a step of a transaction.
+// Returns whether a three-item list that starts with `first` is a micro-operation, like [:r k v].
 bool is_edn_step_word(const Value& first);
 
-// Exactly one form. Throws EdnError.
+// Parses a text that holds exactly one form. Throws EdnError.
 Value parse_edn(std::string_view text);
 
 }  // namespace faultrig

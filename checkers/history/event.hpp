@@ -31,14 +31,14 @@ struct Event {
   std::string f;                     // "read", "write", "cas" ...
   std::optional<Value> key;          // the object addressed, where the workload has several
   Value value;                       // argument of an invocation, result of a completion
-  std::optional<std::string> error;  // why a fail or an info
-  std::string node;                  // the node asked; empty when unknown
+  std::optional<std::string> error;  // the reason for a fail or an info
+  std::string node;                  // the node that got the request; empty when unknown
 
   friend bool operator==(const Event&, const Event&) = default;
 };
 
 std::string_view to_string(EventType type);
-// Empty when the word names no type.
+// Parses "invoke", "ok", "fail" or "info". Returns nullopt for anything else.
 std::optional<EventType> event_type_from(std::string_view word);
 
 }  // namespace faultrig

@@ -1,17 +1,17 @@
-// Histories of other tools as events of ours: what their readers share.
+// Converts the events of another tool to a History. All readers of such files share these rules:
 //
-// Rules, the same for all: which order counts says checkers/history/foreign/order.hpp. A file
-// without times has none, and -1 is no time. A process is called by a number or a name; `nemesis`,
-// and whoever has a name and never invokes anything, is no client: what they say is kept apart.
-// Where no process is named, the two events of an operation are known by the id of the call, or by
-// who was asked, or by an `id` that no other operation has. A process that goes on after an unknown
-// outcome goes on as a new one of the same name; operations without a completion are unknown. Then
-// keys (checkers/history/foreign/keys.hpp) and words (checkers/history/foreign/operation_names.hpp)
-// are settled.
+// - foreign/order.hpp decides the order of events. Times are optional, and -1 means no time.
+// - A process is a number or a name. `nemesis`, and any named process that never invokes anything,
+//   is not a client, and its events are kept separately.
+// - Without processes, invocations and completions are paired by call id, by node, or by an `id`
+//   that no other operation has.
+// - A process that continues after an unknown outcome becomes a new process with the same name. An
+//   operation without a completion has an unknown outcome.
+// - Keys (foreign/keys.hpp) and operation names (foreign/operation_names.hpp) are then normalized.
+// - foreign/vocabulary.hpp decides which fields are used. An unused field that varies is named in a
+//   warning, and makes the verdict unknown only if it could change it (foreign/ambiguities.hpp).
 //
-// Which fields count says checkers/history/foreign/vocabulary.hpp; those that differ from event to
-// event and were not used are named in a warning, and stop a verdict only where it could be another
-// one (checkers/history/foreign/ambiguities.hpp). Cost: linear, but for sorting.
+// Cost: linear, apart from sorting.
 #pragma once
 
 #include <cstdint>
@@ -34,63 +34,66 @@
 
 namespace faultrig {
 
-// The first time of a clock that cannot have been started with the run; else 0.
+// Returns the offset to subtract from a file's times: `first` if it exceeds a year, so that the
+// clock cannot have started with the run, and otherwise 0.
 Time zero_of_clock(Time first);
 
-// The event that these fields describe, without its process, index and time.
+// Returns the event that these fields describe, without its process, index and time.
 Event event_of(const ToldFields& told);
 bool marks_final_operation(std::string_view field);
 bool records_rebalance(std::string_view field, const Value& value);
 
+// Collects the events of another tool's file, and builds a History from them.
 class ForeignEvents {
  public:
   explicit ForeignEvents(std::string source) : source_(std::move(source)) {}
 
-  // What a file says of an event beside the event itself; `process` and `time` of that are set
-  // here.
+  // The file's metadata for an event, from which Event::process and Event::time are set.
   struct Told {
-    Value process;  // a number or a name; nil: the file knows of one process only
+    Value process;  // a number or a name; nil if the file has only one process
     std::optional<Time> time = {};
-    std::int64_t index = -1;  // -1: none
-    int lane = 0;             // of a process that does several things at a time
+    std::int64_t index = -1;  // -1 if the file gives none
+    int lane = 0;             // distinguishes concurrent operations of one process
   };
-  // Returns its number among all events. Throws HistoryError with the line.
+  // Adds an event and returns its number among all events. Throws HistoryError with the line.
   std::int64_t add(Event event, std::int64_t line, const Told& told);
-  // An event that is a map with :type, :f, :process and the like, or other names for them.
+  // Adds an event that was parsed from a map with :type, :f and :process, or their synonyms.
   void add_told(const ToldFields& told, std::int64_t line);
-  // A field of that event which was not used.
+  // Records an unused field of an event. `is_known` means that the field is known not to matter.
   void leave(std::int64_t event, const std::string& name, const Value& value, bool is_known) {
     open_.add(event, name, value, is_known);
   }
-  // The completion of that number has an outcome that nobody here knows the word for, or does not
-  // say what came back.
+  // Records whether a completion's outcome was not recognized (`is_odd`), and whether it has a
+  // result.
   void doubt(std::int64_t event, bool is_odd, bool has_answer);
-  // A word beside that event says that nothing was done: "aborted".
+  // Records that an event has an outcome such as "aborted", which claims that it had no effect.
   void doubt_refusal(std::int64_t event, const std::string& word);
-  // That invocation does not say what was asked for.
+  // Records that an invocation has no argument field.
   void doubt_argument(std::int64_t event);
-  // Some keys are maps of their parts.
+  // Declares that some keys are composite, so that finish() simplifies them.
   void expect_key_parts() { has_key_parts_ = true; }
-  // The events may also have happened in another order: places by number, and why.
+  // Records another possible order of the events: the position of each by its number, and a
+  // description.
   void may_be_ordered(std::vector<std::int64_t> places, std::string why);
-  // The check uses only the order within each process, so it needs no invocations.
+  // Declares that the check uses only the order within each process, so invocations may be missing.
   void ignore_real_time() { needs_real_time_ = false; }
   void warn(std::string warning) { warnings_.push_back(std::move(warning)); }
   bool is_empty() const { return events_.empty(); }
-  // Throws HistoryError when the events break the contract of a history. `mends`: missing events of
-  // transactions are put in (checkers/history/foreign/incomplete.hpp).
+  // Builds the history. With `mends`, missing events of transactions are filled in
+  // (foreign/incomplete.hpp). Throws HistoryError if the events are not a well-formed history.
   History finish(Keyed keyed, bool mends = true);
 
   const std::vector<std::string>& warnings() const { return warnings_; }
-  // After finish(): what was no client's, in order.
+  // Returns the events of the nemesis and other non-clients, in order. Call it after finish().
   const std::vector<NemesisEvent>& nemesis() const { return nemesis_; }
   SkippedInput& skipped() { return skipped_; }
   const SkippedInput& skipped() const { return skipped_; }
-  // After finish(): the indices of the invocations of final reads.
+  // Returns the indices of the invocations of final reads. Call it after finish().
   const std::vector<std::int64_t>& final_reads() const { return final_reads_; }
   bool time_goes_back() const { return doubts_.order.time_goes_back; }
 
  private:
+  // Throws HistoryError.
   [[noreturn]] void refuse(std::int64_t line, std::string rule) const;
   ProcessId number_of(const Value& process, int lane);
   ProcessId new_process(std::string name);
@@ -110,10 +113,10 @@ class ForeignEvents {
   std::vector<std::string> warnings_;
   std::shared_ptr<Origin> origin_ = std::make_shared<Origin>();
 
-  // Until the processes are settled, the n-th name is process -n - 1.
+  // Until processes get their final numbers, the n-th name is process -n - 1.
   std::vector<std::string> names_;
   std::unordered_map<std::string, ProcessId> number_of_name_;
-  std::unordered_set<ProcessId> numbers_;  // taken
+  std::unordered_set<ProcessId> numbers_;  // the process numbers in use
   ProcessId next_number_ = 0;
 
   bool is_log_ = true;  // no event came from a map
@@ -121,7 +124,7 @@ class ForeignEvents {
   bool needs_real_time_ = true;
   // The ids of events that name no process, in order, as long as every such event has one.
   std::vector<Value> ids_;
-  bool is_doubtful_ = false;  // something was told that may mean two things
+  bool is_doubtful_ = false;  // some event is ambiguous
   TimeScale scale_;
   OpenFields open_;
   ForeignDoubts doubts_;

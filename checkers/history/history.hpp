@@ -1,9 +1,9 @@
-// A history: the operations of one run, checked against the contract when it is built.
+// A history: the operations of one run, validated when it is built.
 //
-// The contract, refused with the line that breaks it: indices dense and in order, time never going
-// back, one operation in flight a process, every completion has its invocation (same process, same
-// f, same key), and a process that ended in info never acts again. Invocations without a completion
-// are allowed (the run was cut off): they are info.
+// A history is well formed if its indices are dense and in order, time never goes back, each
+// process has at most one operation in flight, every completion has an invocation with the same
+// process, f and key, and a process never acts again after an info. Anything else is rejected with
+// the offending line. An invocation without a completion, as in a truncated run, counts as info.
 #pragma once
 
 #include <cstdint>
@@ -29,10 +29,10 @@ struct HistoryError : std::runtime_error {
   HistoryError(std::string source_name, std::int64_t line_number, std::string rule_text);
   std::string source;  // file name, or "history" for one built in memory
   std::int64_t line;   // counts from 1
-  std::string rule;
+  std::string rule;    // the message, without the source and line
 };
 
-// The file may be a history, and does not tell for sure in which order things happened.
+// Thrown if a file may be a history, but the order of its events cannot be determined.
 struct HistoryUnclear : HistoryError {
   using HistoryError::HistoryError;
 };
@@ -40,13 +40,15 @@ struct HistoryUnclear : HistoryError {
 class History {
  public:
   History() = default;
-  // Operations in order of invocation.
+  // Returns the operations in order of invocation.
   std::span<const Operation> operations() const { return operations_; }
   bool empty() const { return operations_.empty(); }
-  // How else the file may be meant; none for histories of ours.
+  // Returns the alternative interpretations of an ambiguous file; empty for faultrig's own
+  // histories.
   const std::vector<OtherReading>& other_readings() const { return other_readings_; }
   void add_reading(OtherReading reading) { other_readings_.push_back(std::move(reading)); }
-  // `names`: by the name that operations have now. Others keep theirs.
+  // Changes each operation's `f` according to `names`, which maps old names to new ones. Other
+  // operations are unchanged.
   void rename_operations(const std::map<std::string, std::string>& names);
 
  private:
@@ -56,21 +58,22 @@ class History {
   std::vector<OtherReading> other_readings_;
 };
 
-// Feeds events one by one and checks the contract; used by readers, and by the run itself.
+// Builds a History event by event, and checks that it is well formed. Readers and runs both use it.
 class HistoryBuilder {
  public:
-  // `origin`: how the file of another tool speaks of its events; nullptr for runs of ours.
+  // `origin` describes the file of an imported history, and is nullptr for faultrig's own runs.
   explicit HistoryBuilder(std::string source = "history",
                           std::shared_ptr<const Origin> origin = nullptr);
-  // `line` is named in errors; pass event.index + 1 for histories built in memory. `in_file` is
-  // where the file tells of the event, as the origin counts; -1 where it counts as event.index.
-  // Throws HistoryError; the builder is then as it was before the call.
+  // Appends an event. `line` is named in errors; pass event.index + 1 for histories built in
+  // memory. `in_file` is the event's position in the file, in the origin's unit, or -1 to use
+  // event.index. Throws HistoryError, and then leaves the builder unchanged.
   void add(const Event& event, std::int64_t line, std::int64_t in_file = -1);
   History finish();
-  // Sets memory aside for so many.
+  // Reserves memory for this many operations.
   void expect(std::size_t operations) { operations_.reserve(operations); }
 
  private:
+  // Throws HistoryError.
   [[noreturn]] void refuse(std::int64_t line, std::string rule) const;
   void check_order(const Event& event, std::int64_t line) const;
   void add_invocation(const Event& event, std::int64_t line, std::int64_t in_file);
@@ -79,8 +82,8 @@ class HistoryBuilder {
 
   struct Process {
     static constexpr std::size_t idle = std::numeric_limits<std::size_t>::max();
-    std::size_t operation = idle;  // in flight
-    std::int64_t line = 0;  // of its invocation, or of the info after which there is no other
+    std::size_t operation = idle;  // the index of its operation in flight
+    std::int64_t line = 0;         // the line of that invocation, or of the info that retired it
     bool is_retired = false;
   };
   std::string source_;
@@ -92,14 +95,14 @@ class HistoryBuilder {
   std::int64_t last_line_ = 0;
 };
 
-// Throws HistoryError.
+// Builds a history from events. Throws HistoryError if it is not well formed.
 History history_from(std::span<const Event> events, std::string source = "history");
 
-// The events of just these operations: their order is kept, the gaps between are closed, and
-// unknown operations never get a completion.
+// Returns the events of these operations in their original order, renumbered without gaps.
+// Operations with an unknown outcome get no completion.
 std::vector<Event> events_of(std::span<const Operation> operations);
-// A history of them, which still name their place in the file they came from. Throws HistoryError
-// when they cannot be parts of one history.
+// Builds a subhistory of these operations, which keep their positions in the original file for
+// messages. Throws HistoryError if they cannot be parts of one history.
 History history_of(std::span<const Operation> operations);
 
 }  // namespace faultrig

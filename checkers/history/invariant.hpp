@@ -1,9 +1,9 @@
-// Guards what our own logic relies on. Neither bad input nor anything that a tested system does can
-// break it.
+// Assertions on faultrig's own logic. Neither bad input nor a tested system may be able to trigger
+// one.
 //
-// On in every build, so the program that users have is guarded like the one that was tested. What
-// is broken ends a run as an internal error, and a check as unknown: it is never taken for valid.
-// Cost: the condition, so it should be a comparison or two.
+// They are enabled in every build, so the released program is guarded like the tested one. A failed
+// assertion ends a run with an internal error and a check as unknown, never as valid. Cost: that of
+// the condition, which should be a comparison or two.
 #pragma once
 
 #include <stdexcept>
@@ -11,9 +11,9 @@
 
 namespace faultrig {
 
-// Throws std::logic_error unless `holds`. `why` says what is true, and why that matters.
-// The place is a function and a line. A file's name would bring the folder of the clone into the
-// programs, and runs of `--backend machine` repeat only with the very same programs.
+// Throws std::logic_error unless `holds`. `why` states the invariant and why it matters. The
+// message names the function and line, but not the file: its path would make the binary depend on
+// the checkout, and runs of `--backend machine` are reproducible only with identical binaries.
 inline void invariant(bool holds, const char* why, const char* function = __builtin_FUNCTION(),
                       int line = __builtin_LINE()) {
   if (holds) [[likely]]

@@ -20,9 +20,9 @@ struct JsonError : std::runtime_error {
 // Numbers keep all their digits (number.hpp). Throws JsonError; never anything else.
 Value parse_json(std::string_view text);
 
-// Compact, one line, keys in order; reals that are not finite become null, as JSON has none.
-// A keyword is written with its colon. Bytes that are not UTF-8 are written as U+FFFD, and what
-// would steer a terminal as \u....
+// Returns compact JSON on one line, with sorted keys. Reals that are not finite become null, and a
+// keyword keeps its colon. Invalid UTF-8 becomes U+FFFD, and terminal control characters are
+// escaped.
 std::string to_json(const Value& value);
 
 }  // namespace faultrig

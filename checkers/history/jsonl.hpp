@@ -1,12 +1,11 @@
-// Histories as JSON lines, one event a line, appended as things happen:
+// faultrig's own history format: JSON lines, one for each event, appended as the run proceeds:
 //   {"index":0,"time":3291485,"type":"invoke","process":0,"f":"cas","key":7,"value":[1,2],
 //    "node":"n1"}     (on one line)
-// `time` is nanoseconds since the start of the run; key, error and node are left out when absent;
-// unknown fields are ignored. Lines with fields that say more than these
-// (checkers/history/foreign/vocabulary.hpp) are another tool's and read as such. Lines whose
-// process is the word "nemesis" tell what no client did, as in Jepsen's histories: they are for
-// people and passed over. A killed control process loses at most the last line, so a last line that
-// is cut off is tolerated with a warning; any other broken line is refused. Cost: linear.
+// `time` is nanoseconds since the start of the run. Key, error and node are omitted when absent,
+// and unknown fields are ignored. A file with other meaningful fields (foreign/vocabulary.hpp) is
+// read as another tool's. Lines whose process is "nemesis" record faults, as in Jepsen, and the
+// reader skips them. A killed control process loses at most the last line, so a truncated last line
+// only causes a warning; any other malformed line is an error. Cost: linear.
 #pragma once
 
 #include <cstdint>
@@ -19,19 +18,19 @@
 
 namespace faultrig {
 
-// The format of these lines, which the first event may name as "format"; where it does not it is 1.
-// It grows when programs that read it would go wrong, and not by a new field.
+// The version of this format. The first event may state it as "format", which defaults to 1. It
+// increases only if older readers would misread a file, and not for a new field.
 inline constexpr std::int64_t history_format = 1;
 
-// Without the newline. Everything read back is equal, except that a real which is not finite
-// becomes nil and bytes which are not UTF-8 become U+FFFD, as JSON has neither.
+// Serializes an event, without the newline. It reads back unchanged, except that a real that is not
+// finite becomes nil and invalid UTF-8 becomes U+FFFD, as JSON has neither.
 std::string to_json_line(const Event& event);
 
-// A line of the nemesis, without the newline.
+// Serializes an event of the nemesis, without the newline.
 std::string to_json_line(Time time, std::string_view f, const Value& value);
 
-// Throws JsonError when the line is no JSON, HistoryError (source "event", line 1) when a field is
-// missing or of the wrong kind.
+// Parses one line. Throws JsonError if it is not JSON, and HistoryError (source "event", line 1) if
+// a field is missing or has the wrong type.
 Event event_from_json_line(std::string_view line);
 
 struct JsonLinesHistory {
@@ -39,7 +38,8 @@ struct JsonLinesHistory {
   std::vector<std::string> warnings;
 };
 
-// `source` names the text in errors. Throws HistoryError with the line and the rule it breaks.
+// Parses a whole file. `source` names it in errors. Throws HistoryError with the line and the
+// reason.
 JsonLinesHistory read_history_jsonl(std::string_view text, const std::string& source);
 
 // Estimates from its beginning how many operations a text with one event a line holds. It errs on

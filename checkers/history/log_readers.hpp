@@ -1,9 +1,10 @@
-// Line-by-line logs of other tools.
+// Reads the line-based logs of other tools.
 //
 // Jepsen's console log, as Porcupine's etcd histories have it:
 //   INFO  jepsen.util - 3   :invoke :cas    [2 4]
-// A read that timed out claims nothing, a write or cas that did (`:timed-out`, :info) is unknown,
-// and a cas that failed says that the value did not match: it becomes ok with output false.
+// A read that timed out constrains nothing, and a write or cas that did (`:timed-out`, :info) has
+// an unknown outcome. A failed cas means that the value did not match: it becomes ok with output
+// false.
 //
 // LiMo's logs (Lee and Mathur 2025), with `# @object atomic-queue` for the model:
 //   [1] call enq(5)
@@ -32,10 +33,10 @@ struct LogHistory {
   SkippedInput skipped = {};
 };
 
-// `source` names the text in errors. Throw HistoryError with the line; a broken last line without a
-// newline is a cut-off log and only warned of.
+// Parses the console log of an early Jepsen test. `source` names the text in errors. Throws
+// HistoryError with the line, but only warns about a truncated last line.
 LogHistory read_etcd_log(std::string_view text, const std::string& source);
-// `model`: for a log that does not name its own.
+// Parses a LiMo log, with the same error handling. `model` is used if the log names none.
 LogHistory read_limo_log(std::string_view text, const std::string& source,
                          std::string_view model = {});
 

@@ -1,7 +1,6 @@
-// What a transaction is made of: reads and writes of single registers, written as a list of
-// ["r", key, value] and ["w", key, value] (also "read" and "write"), as Jepsen, Elle and Maelstrom
-// do. The request leaves the values of its reads open (nil, or nothing), the answer repeats the
-// request and fills them in.
+// The micro-operations of a transaction: ["r", key, value] and ["w", key, value] (also "read" and
+// "write"), as in Jepsen, Elle and Maelstrom. In the request, the values of reads are nil or
+// missing. The response repeats the request and fills them in.
 #pragma once
 
 #include <optional>
@@ -13,32 +12,32 @@
 
 namespace faultrig {
 
-// Points into the value it was read from.
+// A read or write of one register. It points into the Value that it was parsed from.
 struct MicroOperation {
   bool is_write = false;
   const Value* key = nullptr;
   const Value* value = nullptr;
 };
 
-// Nothing for what is no such thing.
+// Parses a micro-operation. Returns nullopt if the value is not one.
 std::optional<MicroOperation> micro_operation_from(const Value& text);
 
-// The name of a register: text, since maps of registers have text for keys. 7, "7" and :7 are one.
+// Returns a key as a string, as maps of registers store it. 7, "7" and :7 are the same register.
 std::string register_name(const Value& key);
 
-// What a transaction was asked to do. Some clients tell only in the end what they have done: then
-// an answer is the request as well.
+// Returns the micro-operations that a transaction requested: its input, or its output if the client
+// recorded them only on completion.
 const Value& request_of(const Operation& transaction);
 
-// What is wrong with an answer that is none to this request; empty when it is one. It must have as
-// many reads and writes, of the same kinds and registers, in the same order. A write repeats its
-// value or tells it, where the request or the answer leaves it open (nil). Requires that the
-// request is a list. A nil is an answer to writes only.
+// Returns why the response does not match the request, which must be a list; empty if it matches.
+// It must have the same reads and writes, of the same registers, in the same order. Written values
+// must be equal unless one is nil. A nil response matches only a request without reads.
 std::string why_no_answer(const Value& request, const Value& answer);
 
-// A step of Jepsen's Kafka workload: ["send", key, message] or ["poll", ...], as `name` says.
+// Returns whether `step` is the micro-operation `name` of Jepsen's Kafka workload: ["send", key,
+// message] or ["poll", ...].
 bool is_kafka_step(const Value& step, std::string_view name);
-// A list of such steps.
+// Returns whether the value is a list of Kafka sends and polls.
 bool is_kafka_transaction(const Value& value);
 
 }  // namespace faultrig

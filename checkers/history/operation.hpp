@@ -18,27 +18,27 @@ namespace faultrig {
 
 enum class Outcome { ok, fail, info };
 
-// How a file of another tool speaks of its events, so that messages can name them as the file does.
-// One object is shared by all operations of the file.
+// Describes the file of an imported history, so that messages can use its line numbers, times and
+// process names. All operations of the file share one object.
 struct Origin {
   enum class Counts { events, lines };
 
   Counts counts = Counts::events;  // what Operation::invoked_in_file and completed_in_file count
-  // False: the file gives no times. Those of its operations only count events then, so that they
-  // keep the order, and may not be shown.
+  // False if the file has no timestamps. The operations' times are then just event numbers, which
+  // preserve the order and must not be displayed.
   bool has_times = true;
-  // Between which its events stand, where a reader of other tools' events found them.
+  // The range of lines that hold the events, if the reader recorded it.
   std::int64_t first_line = std::numeric_limits<std::int64_t>::max();
   std::int64_t last_line = 0;
-  Time zero{};  // what the clock of the file showed at time 0 here: some count from 1970
-  // Names of processes that the file does not call by the number they have here.
+  Time zero{};  // the file's timestamp for time 0 of the history; some count from 1970
+  // The file's names for the processes that were renumbered.
   std::unordered_map<ProcessId, std::string> process_names;
 };
 
 struct Operation {
   static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
 
-  // What checkers ask of every operation stands together, what only reports ask comes last.
+  // The fields that checkers use come first and together; those only for reports come last.
   ProcessId process = 0;
   Outcome outcome = Outcome::info;
   std::int64_t invoked_at = 0;        // event index of the invocation
@@ -52,27 +52,28 @@ struct Operation {
   Time invoke_time{};
   std::optional<Time> complete_time;  // known for ok, fail and recorded infos
 
-  // Where the file tells of the two events; -1 where it does not. Without an origin the file counts
-  // as invoked_at and completed_at do.
+  // The positions of the two events in the file, or -1 if absent. Without an origin, the positions
+  // are invoked_at and completed_at.
   std::int64_t invoked_in_file = -1;
   std::int64_t completed_in_file = -1;
-  std::shared_ptr<const Origin> origin;  // nullptr for runs of ours
+  std::shared_ptr<const Origin> origin;  // nullptr for faultrig's own runs
 
-  // Compares what happened, not where a file tells of it.
+  // Compares what happened, and ignores the positions in the file.
   friend bool operator==(const Operation& a, const Operation& b);
 };
 
 std::string_view to_string(Outcome outcome);
 
-// "event 6" or "line 12", as the file of the operation counts.
+// These return the event's position in its file, for messages: "event 6" or "line 12".
 std::string invocation_place(const Operation& operation);
 std::string completion_place(const Operation& operation);
-// "3", or the name that the file gives the process.
+// Returns the name that the file gives the process, or else its number.
 std::string process_name(const Operation& operation);
-// False where the file has no times, so that none may be shown.
+// Returns false if the operation's file has no timestamps, so that its times must not be displayed.
 bool has_times(const Operation& operation);
 
-// One line for people: `write 3`, `read -> 7`, `cas 1 -> 2`; the key first when there is one.
+// Returns a one-line description: `write 3`, `read -> 7`, `cas 1 -> 2`. The key, if any, comes
+// first.
 std::string describe(const Operation& operation);
 
 }  // namespace faultrig

@@ -1,8 +1,9 @@
-// Another way to understand the file of a history, where the file leaves it open: a field may name
-// the object, times may tell another order than the lines.
+// An alternative interpretation of an ambiguous history file. For example, an unused field may be
+// the key, or the timestamps may give a different order than the lines.
 //
-// A verdict is certain where every way leads to it; else it is unknown, and the supposition is the
-// cause. Each way costs another judgement, so some are asked only where they can change something.
+// A verdict is certain only if every interpretation leads to it. Otherwise it is unknown, and the
+// supposition is given as the reason. Each interpretation costs another check, so some are tried
+// only if they can change the result.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +15,12 @@ namespace faultrig {
 class History;
 
 struct OtherReading {
-  std::string supposition;  // "the field \"cell\" names the object"
-  // The history understood that way. Nothing: nobody can tell what the file means, and any verdict
-  // would be a guess. May throw HistoryError: then it cannot be meant.
+  std::string supposition;  // what it assumes: "the field \"cell\" names the object"
+  // Converts the history to this interpretation, or throws HistoryError if it is impossible. An
+  // empty function means that the file cannot be interpreted, so that any verdict would be a guess.
   std::function<History(const History&)> read;
-  // True: it demands no more of the history than the first way, or hardly ever fits by chance what
-  // that way found in order. So it is asked only about an anomaly.
+  // If true, it is tried only after a violation was found: either it is no stricter than the
+  // default interpretation, or that one is very unlikely to pass by accident.
   bool only_acquits = false;
 };
 

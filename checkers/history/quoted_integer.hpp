@@ -1,5 +1,5 @@
-// Text columns and many brokers return 17 as "17". A decimal column returns "17.00", and one of
-// a fixed width pads it with spaces.
+// Recovers integers that a system returns as strings. Text columns and many brokers return 17 as
+// "17", a decimal column returns "17.00", and a fixed-width column pads it with spaces.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace faultrig {
 
-// The integer if the value is a string of one, and otherwise the value itself.
+// Returns the integer if the value is a string of one, and otherwise the value itself.
 inline Value unquoted_integer(const Value& value) {
   if (!value.is_string()) return value;
   const std::string_view text = strings::trim_end(value.as_string(), " ");

@@ -1,5 +1,5 @@
-// The time that reading a file may take. The caller that grants it keeps a ReadingTime; the readers
-// of histories ask now and then, on the same thread, and give up when it is over.
+// A timeout for parsing a history. The caller keeps a ReadingTime alive, and the parsers poll it on
+// the same thread.
 #pragma once
 
 #include <stdexcept>
@@ -11,17 +11,19 @@ struct ReadingTooLong : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// While it exists, lets a stop token cancel the parsing of histories on this thread.
 class ReadingTime {
  public:
-  // Over when the token is asked to stop. One at a time for each thread.
+  // The time is up when a stop is requested. A thread may have only one ReadingTime at a time.
   explicit ReadingTime(std::stop_token token);
   ~ReadingTime();
   ReadingTime(const ReadingTime&) = delete;
   ReadingTime& operator=(const ReadingTime&) = delete;
 
-  // Throws ReadingTooLong. Cheap: it looks at one call in some thousands.
+  // Throws ReadingTooLong if the time is up. It is cheap, since it checks only once in thousands of
+  // calls.
   static void ask();
-  // The same, but it always looks.
+  // Like `ask`, but checks on every call.
   static void ask_now();
 };
 

@@ -1,6 +1,6 @@
-// Something immutable with several owners, who each keep a bare pointer and count themselves:
-// std::shared_ptr takes two words, and histories hold tens of millions of these. Cost: O(1) an
-// owner; safe between threads.
+// Thread-safe intrusive reference counting for immutable data. An owner needs one word, where
+// std::shared_ptr needs two, and histories hold tens of millions of references. Cost: O(1) for each
+// owner.
 #pragma once
 
 #include <atomic>
@@ -9,9 +9,11 @@
 
 namespace faultrig {
 
+// An atomic reference count.
 class Counted {
  public:
-  static constexpr std::uint32_t eternal = 0;  // never freed: for what all threads use all the time
+  // The count of an object that is never freed, so that threads can share it without contention.
+  static constexpr std::uint32_t eternal = 0;
 
   explicit Counted(std::uint32_t owners) : owners_(owners) {}
   Counted(const Counted&) = delete;
@@ -22,11 +24,12 @@ class Counted {
       owners_.fetch_add(1, std::memory_order_relaxed);
     }
   }
-  // Then nobody else can look at it, or ever will without being told by the owner.
+  // Returns whether the caller is the only owner, so that no other thread can access the object.
   bool has_one_owner() const { return owners_.load(std::memory_order_acquire) == 1; }
-  // Whether that was the last one, who then has to delete it.
+  // Releases a reference. Returns true if it was the last, and the caller must then delete the
+  // object.
   bool drop_owner() const {
-    // The only owner need not tell anybody that it goes.
+    // The last owner can skip the atomic decrement.
     const std::uint32_t owners = owners_.load(std::memory_order_acquire);
     if (owners == eternal) return false;
     return owners == 1 || owners_.fetch_sub(1, std::memory_order_acq_rel) == 1;
@@ -36,7 +39,7 @@ class Counted {
   mutable std::atomic<std::uint32_t> owners_;
 };
 
-// Owners see it as constant, all but the last one.
+// A reference-counted T. It may be modified only while it has a single owner.
 template <typename T>
 struct Shared final : Counted {
   template <typename... Arguments>

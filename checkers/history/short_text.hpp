@@ -1,4 +1,8 @@
-// Fast comparison and lookup of short names, such as those of fields and operations.
+// Comparison and lookup of short names, such as those of fields and operations.
+//
+// Names are compared and hashed millions of times a second, and a call of memcmp or memcpy costs
+// more than the work itself, so they are loaded as integers. The names of other tools' fields can
+// also be matched regardless of their spelling.
 #pragma once
 
 #include <array>
@@ -17,11 +21,9 @@
 
 namespace faultrig {
 
-// Short texts as numbers: names of fields and kinds of operations are compared and hashed millions
-// of times a second, and a call of memcmp or memcpy takes longer than such a text.
-
 static_assert(std::endian::native == std::endian::little);
 
+// Loads an unsigned integer of type `Word` from a possibly unaligned address.
 template <typename Word>
 std::uint64_t word_at(const char* place) {
   Word word = 0;
@@ -29,7 +31,7 @@ std::uint64_t word_at(const char* place) {
   return word;
 }
 
-// One to eight bytes, the first one lowest: read in parts that overlap.
+// Loads one to eight bytes as a little-endian integer, by overlapping reads.
 inline std::uint64_t few_bytes(const char* at, std::size_t size) {
   if (size == 8) return word_at<std::uint64_t>(at);
   if (size >= 4) {
@@ -39,8 +41,8 @@ inline std::uint64_t few_bytes(const char* at, std::size_t size) {
          word_at<unsigned char>(at + size - 1) << (8 * (size - 1));
 }
 
-// The first eight letters, or all with zeros behind them, so that numbers are in the order of
-// their texts. Texts with equal ones may differ in what follows, or by zeros at the end.
+// Returns the first eight bytes, padded with zeros, as an integer that sorts like the text. Texts
+// with equal results may still differ later on, or in trailing NUL bytes.
 inline std::uint64_t first_letters(std::string_view text) {
   if (text.empty()) return 0;
   return __builtin_bswap64(few_bytes(text.data(), text.size() < 8 ? text.size() : 8));
@@ -56,7 +58,7 @@ inline bool is_same_text(std::string_view a, std::string_view b) {
   return a.empty() || few_bytes(a.data(), a.size()) == few_bytes(b.data(), b.size());
 }
 
-// For hashed containers of names.
+// Hash and equality for unordered containers whose keys are short names.
 struct NameHash {
   std::size_t operator()(const std::string& name) const {
     if (name.size() > 8) return std::hash<std::string>{}(name);
@@ -73,19 +75,18 @@ inline bool is_text_before(std::string_view a, std::string_view b) {
   return first != second ? first < second : a < b;
 }
 
-// Finds the entries of a map by names that come again and again, as the kinds of operations and the
-// nodes of a history do: the first few are compared as numbers, and not as texts along the tree.
+// A cache in front of a std::map with few, frequently used keys, such as the operation names or
+// nodes of a history. It finds the first eight keys without walking the tree.
 //
 //   KnownNames kinds(tallies);
 //   for (const Operation& operation : operations) ++kinds.entry(operation.f).first.ok;
-
 template <typename T>
 class KnownNames {
  public:
-  // `all` is borrowed; nothing may be taken out of it meanwhile.
+  // `all` must outlive this object, and no entry may be erased meanwhile.
   explicit KnownNames(std::map<std::string, T>& all) : all_(all) {}
 
-  // The entry of that name, and whether it has just been made.
+  // Returns the entry for `name`, inserting it if necessary, and whether it was inserted.
   std::pair<T&, bool> entry(const std::string& name) {
     for (std::size_t i = 0; i < count_; ++i) {
       if (is_same_text(known_[i]->first, name)) return {known_[i]->second, false};
@@ -101,9 +102,8 @@ class KnownNames {
   std::size_t count_ = 0;
 };
 
-// Fields of maps that every program names a little differently: ClientId, client_id, "client-id".
-
-// Lower case, without _ and -.
+// Returns the name in lower case without `_` and `-`, so that ClientId, client_id and client-id
+// match.
 inline std::string loosely_spelled(std::string_view name) {
   std::string plain;
   for (const char c : name) {
@@ -113,8 +113,8 @@ inline std::string loosely_spelled(std::string_view name) {
   return plain;
 }
 
-// The field with the first of these names (spelled loosely) that the map has; nullptr for none, for
-// nil, and for what is no map.
+// Returns the non-nil field that matches the earliest of `names`, which must be in the form of
+// `loosely_spelled`. Returns nullptr if there is none, or `map` is not a map.
 inline const Value* find_loosely(const Value& map, std::initializer_list<std::string_view> names) {
   if (!map.is_map()) return nullptr;
   for (const std::string_view name : names) {

@@ -7,18 +7,17 @@
 
 namespace faultrig {
 
-// Words of texts that are read line by line. Cost: linear.
-
 inline bool is_ascii_digit(char c) { return c >= '0' && c <= '9'; }
 inline bool is_ascii_letter(char c) { return (c | 0x20) >= 'a' && (c | 0x20) <= 'z'; }
 
+// Trims spaces, tabs and carriage returns from both ends.
 inline std::string_view without_blanks(std::string_view text) {
   const std::size_t begin = text.find_first_not_of(" \t\r");
   if (begin == std::string_view::npos) return {};
   return text.substr(begin, text.find_last_not_of(" \t\r") - begin + 1);
 }
 
-// Takes the first word off the text.
+// Removes the first word from `text` and returns it.
 inline std::string_view take_word(std::string_view& text) {
   text = without_blanks(text);
   const std::size_t end = std::min(text.find_first_of(" \t"), text.size());
@@ -27,7 +26,8 @@ inline std::string_view take_word(std::string_view& text) {
   return word;
 }
 
-// Takes the first line off the text, without its end. `is_whole` tells whether it had one.
+// Removes the first line from `text` and returns it without its newline. `is_whole` is set to
+// whether it had one.
 inline std::string_view take_line(std::string_view& text, bool& is_whole) {
   const std::size_t end = text.find('\n');
   is_whole = end != std::string_view::npos;
@@ -36,9 +36,8 @@ inline std::string_view take_line(std::string_view& text, bool& is_whole) {
   return line;
 }
 
-// Files are recognized by their endings, which some systems and editors write in capitals.
-
-// `ending` is in lower case, as in ".toml".
+// Returns whether `name` has the extension `ending`, ignoring case, since some systems write
+// capitals. `ending` must be in lower case, as in ".toml".
 constexpr bool has_file_ending(std::string_view name, std::string_view ending) {
   if (name.size() < ending.size()) return false;
   name.remove_prefix(name.size() - ending.size());

@@ -1,6 +1,6 @@
-// Histories as drawings, and drawings as histories: what a violation prints can be pasted into a
-// test file. One row a process, called p0, p1 ... or by a name; bars are placed by the order of
-// events, not by their times, so two bars overlap exactly when the operations did.
+// Draws histories as text, and parses such drawings, so that a printed violation can be pasted into
+// a test file. Each process has a row, labeled p0, p1 ... or with its name. Bars are placed by the
+// order of events, not by their times, so two bars overlap exactly when the operations did.
 //
 //   check linearizable model=register initial=0
 //   p0  |------------write 1------------|
@@ -36,18 +36,20 @@ struct DrawOptions {
   std::size_t width = 96;
 };
 
-// The rows only, each ended by a newline. Operations as in a history: ordered by event indices.
+// Returns the rows of the drawing, each ending in a newline. The operations must be in order of
+// invocation, as in a history.
 std::string draw_timeline(std::span<const Operation> operations, const DrawOptions& options = {});
 
-// What a bar says: `[7] cas 1->2`.
+// Returns the label of an operation's bar: `[7] cas 1->2`.
 std::string timeline_label(const Operation& operation);
 
-// Whether a line looks like a row whose process has a name: `alice  |--write 1--|`.
+// Returns whether a line looks like the row of a named process: `alice  |--write 1--|`.
 bool is_named_row(std::string_view line);
 
-// How many columns a text in UTF-8 takes.
+// Returns the display width of a UTF-8 text.
 std::size_t columns_of(std::string_view text);
 
+// A parsed drawing: a history, how to check it, and the expected result.
 struct Timeline {
   std::string checker;                         // "linearizable"; empty without a `check` line
   std::map<std::string, std::string> options;  // model, initial ...
@@ -55,9 +57,9 @@ struct Timeline {
   std::string expected;  // the text after `----`, trimmed; empty when there is none
 };
 
-// Empty lines and lines that start with # are skipped. Events are in order of their columns; in
-// one column invocations come first (the operations overlap), then by row from the top.
-// Throws HistoryError with the line.
+// Parses a drawing, skipping empty lines and lines that start with #. Events are ordered by column.
+// Within a column, invocations come first, so that the operations overlap, and then rows from the
+// top. Throws HistoryError with the line.
 Timeline parse_timeline(std::string_view text, const std::string& source = "timeline");
 
 }  // namespace faultrig

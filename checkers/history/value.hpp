@@ -1,15 +1,15 @@
 // A value as a client wrote or read it, and the body of a message: the JSON data model.
 //
-// Idea: one small, immutable, totally ordered, hashable type for everything that crosses a border
-// (histories, messages, evidence), so that checkers and nodes never see a JSON library. Texts,
-// lists and maps are shared, so a copy is cheap and a value takes 16 bytes; maps are sorted by key.
+// Idea: one small, immutable, totally ordered, hashable type for all data that components exchange
+// (histories, messages, evidence), so that checkers and nodes never see a JSON library. Strings,
+// lists and maps are shared, so a copy is cheap and a value takes 16 bytes. Maps are sorted by key.
 //
-// Numbers are exact and equal by what they are worth, not by their type: 2, 2.0 and 4/2 are one
-// number. A double stands for the shortest decimal that reads back as it, so 0.1 is a tenth. What
-// neither a 64-bit integer nor a double holds keeps its digits (number.hpp).
+// Numbers are exact and compare by value, not by type: 2, 2.0 and 4/2 are equal. A double
+// represents the shortest decimal that reads back as it, so 0.1 is a tenth. A number that fits
+// neither a 64-bit integer nor a double keeps all its digits (numbers/number.hpp).
 //
-// A keyword of EDN is a text of its own: `:a` differs from "a", equals ":a" (JSON's way to write
-// it), and its name is "a".
+// An EDN keyword is a special string: `:a` differs from "a" and equals ":a", its JSON form. Its
+// name is "a".
 // Cost: a copy is O(1); comparison, hash and printing are linear in the size.
 #pragma once
 
@@ -39,7 +39,7 @@ class Value {
   using Field = std::pair<std::string, Value>;
   using Map = std::vector<Field>;  // sorted by key, keys unique
 
-  // How a value is held: a real is every number that is no 64-bit integer, or was not written as
+  // The type of a value. A real is any number that is not a 64-bit integer, or was not written as
   // one (2.0).
   enum class Kind { nil, boolean, integer, real, string, list, map };
 
@@ -50,12 +50,12 @@ class Value {
   Value(Value&& other) noexcept : held_(other.held_), tag_(std::exchange(other.tag_, Tag::nil)) {}
   Value& operator=(const Value& other) noexcept { return *this = Value(other); }
   Value& operator=(Value&& other) noexcept {
-    Value taken(std::move(other));  // which may be this one
+    Value taken(std::move(other));  // safe for self-assignment
     std::swap(held_, taken.held_);
     std::swap(tag_, taken.tag_);
     return *this;
   }
-  // In place everywhere: most values that end own nothing.
+  // Always inlined, because most values own no memory.
   [[gnu::always_inline]] ~Value() {
     if (is_shared()) give_up();
   }
@@ -69,18 +69,19 @@ class Value {
   Value(std::string_view value);
   Value(const char* value) : Value(std::string_view(value)) {}
   Value(List items);
-  // Sorts the fields; of two with one key the last wins, as in JSON readers.
+  // Sorts the fields. If a key is repeated, the last field wins, as in JSON parsers.
   Value(Map fields);
 
   static Value list(std::initializer_list<Value> items) { return Value(List(items)); }
   static Value map(std::initializer_list<Field> fields) { return Value(Map(fields)); }
 
-  // A map whose copies are not counted and which is never freed, for what all threads say all the
-  // time.
+  // Returns a map that is never freed and not reference-counted, for constants that all threads
+  // copy often.
   static Value lasting(Map fields);
-  // Without the colon.
+  // Returns an EDN keyword. `name` has no colon.
   static Value keyword(std::string name);
-  // For number.hpp, which knows which numbers need it.
+  // Wraps a number of arbitrary precision. It is meant for numbers/number.hpp, which decides when
+  // one is needed.
   static Value exact(ExactNumber number);
 
   Kind kind() const {
@@ -89,7 +90,7 @@ class Value {
                                   : Kind::real;
   }
   bool is_nil() const { return kind() == Kind::nil; }
-  // A whole number of 64 bits, whatever its kind: 2.0 is one.
+  // Returns whether this is a number with a 64-bit integer value, including a real like 2.0.
   bool is_integer() const {
     return tag_ == Tag::integer || (tag_ == Tag::real && whole_real().has_value());
   }
@@ -99,7 +100,7 @@ class Value {
   bool is_list() const { return kind() == Kind::list; }
   bool is_map() const { return kind() == Kind::map; }
 
-  // Require that the value is such; throw std::bad_variant_access otherwise.
+  // The `as_` accessors throw std::bad_variant_access if the value has another type.
   bool as_boolean() const {
     expect(tag_ == Tag::boolean);
     return held_.boolean;
@@ -107,9 +108,9 @@ class Value {
   std::int64_t as_integer() const {
     return tag_ == Tag::integer ? held_.integer : integer_of_real();
   }
-  // For kind real: the nearest double, infinite beyond the range of doubles.
+  // Returns the double nearest to a real; infinite if it is out of range.
   double as_real() const;
-  // The name of a keyword.
+  // Returns a string, or the name of a keyword.
   const std::string& as_string() const {
     expect(is_string());
     return shared<std::string>();
@@ -122,23 +123,23 @@ class Value {
     expect(is_map());
     return shared<Map>();
   }
-  // The fields of a map, for whoever changes them: not copied where nobody else has them, and else
-  // with room for some more.
+  // Extracts the fields of a map for modification. They are moved if this is the only owner, and
+  // otherwise copied with capacity for `more` additional fields.
   Map take_map(std::size_t more = 0) &&;
-  // The digits of a number of kind real that no double stands for; else nullptr.
+  // Returns the digits of a real that no double represents; nullptr for any other value.
   const ExactNumber* as_exact() const { return tag_ == Tag::number ? exact_number() : nullptr; }
 
-  // The field of a map; nullptr when this is no map or has no such field.
+  // Returns a field of a map; nullptr if this is not a map or has no such field.
   const Value* find(std::string_view key) const;
-  // The field as an integer or string; the fallback when it is absent or of another kind.
+  // These return a field, or `fallback` if it is absent or has another type.
   std::int64_t integer_or(std::string_view key, std::int64_t fallback) const;
   std::string string_or(std::string_view key, std::string_view fallback) const;
-  // The field; nil or empty when it is absent or of another kind.
+  // These return a field, or nil or an empty list if it is absent or has another type.
   const Value& field_or_nil(std::string_view key) const;
   const List& list_or_empty(std::string_view key) const;
 
-  // JSON text in one line, without control characters: `[1,"a",null]`. Equal values have one
-  // spelling, but for numbers of two kinds (2 and 2.0).
+  // Returns one line of JSON without control characters: `[1,"a",null]`. Equal values print alike,
+  // except for numbers of different kinds (2 and 2.0).
   std::string to_string() const;
   std::size_t hash() const;
 
@@ -154,8 +155,8 @@ class Value {
   }
 
  private:
-  // In the order of Kind; behind these, what shares a kind with one of them. From text on the value
-  // is shared.
+  // The first seven match Kind; a keyword is a string and a number is a real. Values from `text` on
+  // are reference-counted.
   enum class Tag : std::uint8_t { nil, boolean, integer, real, text, list, map, keyword, number };
   union Held {
     std::int64_t integer;
@@ -167,13 +168,13 @@ class Value {
   Value(const Counted* shared, Tag tag) : held_{.shared = shared}, tag_(tag) {}
 
   bool is_shared() const { return tag_ >= Tag::text; }
-  // The shared value. T is the type that the tag names.
+  // Returns the shared data. T must be the type that the tag indicates.
   template <typename T>
   const T& shared() const {
     return static_cast<const Shared<T>*>(held_.shared)->value;
   }
-  void give_up() const;  // what is shared
-  void destroy() const;  // what nobody owns any more
+  void give_up() const;  // releases this value's reference to the shared data
+  void destroy() const;  // frees the shared data after its last reference
   static std::strong_ordering order_of(const Value& a, const Value& b);
 
   static void expect(bool is_such) {
@@ -188,7 +189,7 @@ class Value {
   Tag tag_ = Tag::nil;
 };
 
-// "nil", "integer", "list" ... for messages.
+// Returns the name of a kind, for messages: "nil", "integer", "list" ...
 std::string_view to_string(Value::Kind kind);
 
 }  // namespace faultrig

@@ -9,8 +9,8 @@
 
 namespace faultrig {
 
-// Nothing where there is no number, something behind it, or no room for it in the type. A sign is a
-// minus, for types that have one.
+// Parses all of `text` as a decimal integer. Returns nullopt if it is not one, has trailing
+// characters or overflows `Number`. The only sign allowed is a minus, for signed types.
 template <std::integral Number>
 std::optional<Number> whole(std::string_view text) {
   Number number = 0;

@@ -17,12 +17,12 @@
 
 namespace faultrig {
 
-// See Operation. What is absent is nil.
+// The compact form of an Operation. Absent fields are nil.
 struct CompactOperation {
   static constexpr std::uint32_t no_event = std::numeric_limits<std::uint32_t>::max();
 
   ValueCell process, f, key, input;
-  ValueCell output;  // of an unknown outcome too, if its completion differs from its invocation
+  ValueCell output;  // also set for an info whose value differs from that of its invocation
   ValueCell node, error;
   Outcome outcome = Outcome::info;
   std::uint32_t invoked_at = 0;
@@ -35,7 +35,7 @@ struct CompactOperation {
   }
 };
 
-// One of [r key value], [w key value] and [append key value], with a scalar key.
+// A micro-operation: [r key value], [w key value] or [append key value], with a scalar key.
 struct CompactStep {
   enum class Kind : std::uint8_t { read, read_list, write, append };
 
@@ -45,12 +45,13 @@ struct CompactStep {
   ValueCell value;
   std::uint32_t length : 29;
   Kind kind : 2;
-  bool is_last : 1;  // of its transaction
+  bool is_last : 1;  // it is the last step of its transaction
 
   CompactStep(Kind its_kind, ValueCell its_key, ValueCell its_value)
       : key(its_key), value(its_value), length(0), kind(its_kind), is_last(false) {}
 
   bool is_read() const { return kind == Kind::read || kind == Kind::read_list; }
+  // Returns the constant `r`, `w` or `append`.
   ValueCell word() const {
     return is_read() ? cells::r : kind == Kind::write ? cells::w : cells::append;
   }
@@ -60,26 +61,26 @@ struct CompactHistory {
   CompactValues values;
   std::vector<CompactOperation> operations;  // in order of invocation
   std::vector<CompactStep> steps;
-  std::vector<std::vector<ValueCell>>
-      shared_lists;  // of scalars; one for each key that holds a list
-  std::uint32_t events = 0;
+  // The lists of scalars of which reads return prefixes; one for each key that holds a list.
+  std::vector<std::vector<ValueCell>> shared_lists;
+  std::uint32_t events = 0;  // the number of events
   std::shared_ptr<Origin> origin = std::make_shared<Origin>();
-  AnyHistory file;  // what else the reader found; its history is empty
+  AnyHistory file;  // the file's format, warnings and other metadata; its history is empty
 
   // Two reads of a key returned lists of which neither is a prefix of the other.
   bool has_diverging_lists = false;
-  // A skipped field may name the object. That can only excuse an anomaly, so a valid verdict
-  // stands, but any other verdict needs the general reader.
+  // A skipped field may be a key. That can only explain an anomaly away, so a valid verdict holds,
+  // but any other verdict needs the general reader.
   bool may_have_other_keys = false;
 
-  // Requires a cell that has steps.
+  // Returns the micro-operations of a transaction. Requires `transaction.has_steps()`.
   std::span<const CompactStep> steps_of(ValueCell transaction) const {
     const CompactStep* const first = steps.data() + transaction.place();
     const CompactStep* last = first;
     while (!last->is_last) ++last;
     return {first, last + 1};
   }
-  // Requires a step of the kind `read_list`.
+  // Returns the list that a step of the kind `read_list` has read.
   std::span<const ValueCell> list_of(const CompactStep& step) const {
     return std::span(shared_lists[static_cast<std::size_t>(step.value.integer())])
         .first(step.length);
@@ -87,10 +88,11 @@ struct CompactHistory {
   Value value_of(ValueCell cell) const;
 };
 
-// All operations. Throws ReadingTooLong.
+// Converts all operations to an ordinary History. Throws ReadingTooLong.
 History expanded_history(const CompactHistory& history);
 
-// The first `count` operations, and the first one of each later combination of f and outcome.
+// Returns a History of the first `count` operations, plus the first one of each later combination
+// of f and outcome.
 History sample_of(const CompactHistory& history, std::size_t count);
 
 }  // namespace faultrig

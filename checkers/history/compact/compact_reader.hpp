@@ -11,17 +11,19 @@
 
 namespace faultrig {
 
+// How much of the start of a file is needed to detect its format.
 inline constexpr std::size_t bytes_for_format = 4096;
 
-// The format of a text, if there is a fast path for it and the text needs no decoding. `start` is
-// its first `bytes_for_format` bytes.
+// Returns the format of a text if there is a fast path for it and the text needs no decoding.
+// `start` is its first `bytes_for_format` bytes.
 std::optional<HistoryFormat> compact_format_of(std::string_view start, const ReadOptions& options);
 
-// Returns nothing if the text needs a general reader. Throws ReadingTooLong.
+// Parses a history by the fast path. Returns nullopt if the text needs a general reader. Throws
+// ReadingTooLong.
 std::optional<CompactHistory> read_compact(const TextSource& source, HistoryFormat format,
                                            const std::string& name, Keyed keyed);
 
-// The same for a text in memory, with all operations expanded.
+// Like `read_compact`, but reads a text in memory and returns an ordinary History.
 std::optional<AnyHistory> read_by_fast_path(std::string_view text, HistoryFormat format,
                                             const std::string& name, Keyed keyed);
 

@@ -1,6 +1,6 @@
 // Values as 32-bit cells, for histories that are too large for a tree of Value for each event.
 //
-// A cell is a small integer, the number of a constant, or the place of a list of cells in one
+// A cell is a small integer, the index of a constant, or the offset of a list of cells in one
 // array. Scalars are interned, so two scalars of one table are equal exactly if their cells are.
 // Everything else, such as a map or a real number, is kept as a Value and is not interned.
 #pragma once
@@ -19,6 +19,7 @@
 
 namespace faultrig {
 
+// A value in 32 bits: a small integer, or a tagged reference into a table.
 class ValueCell {
  public:
   // The last two refer to the steps of a transaction (compact_history.hpp). A request is a
@@ -45,6 +46,7 @@ class ValueCell {
   bool is_list() const { return is(Tag::list); }
   bool has_steps() const { return (bits_ & 5) == 4; }
   std::int32_t integer() const { return static_cast<std::int32_t>(bits_) >> 1; }
+  // Returns the index of the constant, list or first step that the cell refers to.
   std::uint32_t place() const { return bits_ >> 3; }
   std::uint32_t bits() const { return bits_; }
 
@@ -64,7 +66,8 @@ inline constexpr ValueCell txn{ValueCell::Tag::constant, 9};
 inline constexpr std::size_t predefined = 10;
 }  // namespace cells
 
-// The members that add something throw std::length_error if the table is full.
+// The table of constants and lists that cells refer to. The `add` methods throw std::length_error
+// if it is full.
 class CompactValues {
  public:
   CompactValues();
@@ -73,7 +76,7 @@ class CompactValues {
     return ValueCell::fits(number) ? ValueCell::of_integer(number) : add_large_integer(number);
   }
   ValueCell add_text(std::string_view text, bool is_keyword = false);
-  // The items must not lie in this table.
+  // Stores a list and returns its cell. `items` must not point into this table.
   [[gnu::always_inline]] ValueCell add_list(std::span<const ValueCell> items) {
     const std::size_t place = list_cells_;
     if (place + items.size() >= lists_.size()) make_room(items.size() + 1);
@@ -91,18 +94,19 @@ class CompactValues {
   }
   ValueCell add(const Value& value);
 
-  // The items are valid until the next list is added.
+  // Returns the elements of a list. The span is valid until the next list is added.
   std::span<const ValueCell> items(ValueCell list) const {
     const ValueCell* const head = lists_.data() + list.place();
     return {head + 1, static_cast<std::size_t>(head->integer())};
   }
   std::span<const Value> constants() const { return constants_; }
-  // Whether it is nil, a boolean, an integer, a keyword, or a text that no keyword equals.
+  // Returns whether the cell is nil, a boolean, an integer, a keyword, or a string that no keyword
+  // equals.
   bool is_scalar(ValueCell cell) const {
     return cell.is_small_integer() ||
            (cell.is(ValueCell::Tag::constant) && is_scalar_[cell.place()]);
   }
-  // Requires a cell without steps.
+  // Converts a cell back to a Value. Requires a cell without steps.
   Value value_of(ValueCell cell) const {
     return cell.is_small_integer() ? Value(cell.integer())
            : cell.is_list()        ? list_value(items(cell))
@@ -116,7 +120,8 @@ class CompactValues {
   void clear();
 
  private:
-  // A text of at most seven bytes, with its length and kind, as one number.
+  // An entry in the cache of short strings: at most seven bytes, packed into one number with their
+  // length and kind.
   struct RecentText {
     std::uint64_t packed = 0;
     ValueCell cell;

@@ -30,7 +30,7 @@ struct ScannedEvent {
   EventType type = EventType::invoke;
   bool is_nemesis = false;
   bool is_final = false;
-  char bracket = 0;  // if it is no event, but a bracket of the list around the events
+  char bracket = 0;  // nonzero if this is not an event but a bracket of the enclosing list
 };
 
 // A field that was ignored.
@@ -41,15 +41,16 @@ struct SkippedField {
   Value other;              // the first value that differs from that one, or nil
 };
 
+// The result of scanning one piece of the text. The events' cells refer to `values`.
 struct ScannedPiece {
   CompactValues values;
   std::vector<ScannedEvent> events;
   std::vector<SkippedField> skipped;
-  std::int64_t lines = 0;  // the line ends in the part that was understood
+  std::int64_t lines = 0;  // the number of newlines in the part that was parsed
 };
 
-// Stops before anything that is not a complete event, and returns how many bytes it understood.
-// The piece must be padded (text_pieces.hpp).
+// Parses events into `result`, up to the first thing that is not a complete event, and returns the
+// number of bytes consumed. The piece must be padded (text_pieces.hpp).
 std::size_t scan_events(std::string_view piece, EventSyntax syntax, ScannedPiece& result);
 
 }  // namespace faultrig

@@ -10,20 +10,21 @@
 
 namespace faultrig {
 
-// Takes cells of the current piece, and returns cells of the history.
+// Copies values from the table of the current piece into the history's. The `add` methods take a
+// cell of the piece and return a cell of the history.
 class EventValues {
  public:
   explicit EventValues(CompactHistory& history) : history_(history) {}
 
-  // The table must live until the next call.
+  // Switches to the table of the next piece, which must stay alive until the next call.
   void start_piece(const CompactValues& values);
 
   ValueCell add(ValueCell cell) { return cell.is_list() ? add_list(cell) : add_constant(cell); }
-  // The value of an invocation.
+  // Copies the value of an invocation.
   ValueCell add_input(ValueCell cell);
-  // The value of a completion, which shares what it can with `input`, a cell of the history.
+  // Copies the value of a completion, sharing storage with `input`, a cell of the history.
   ValueCell add_output(ValueCell cell, ValueCell input);
-  // Whether a cell of the piece certainly equals one of the history.
+  // Returns true if `cell`, of the piece, certainly equals `known`, a cell of the history.
   bool repeats(ValueCell cell, ValueCell known) const {
     return cell.is_list() ? repeats_list(cell, known) : add_constant(cell) == known;
   }
@@ -41,9 +42,9 @@ class EventValues {
   CompactHistory& history_;
   const CompactValues* piece_ = nullptr;
   std::vector<ValueCell> constants_;  // for each constant of the piece, its cell in the history
-  std::vector<ValueCell> items_;      // of the lists that are being added, one after the other
+  std::vector<ValueCell> items_;      // a stack of the items of the unfinished lists
   CellNumbers list_keys_;
-  std::vector<std::uint32_t> list_of_key_;  // the index of its latest shared list
+  std::vector<std::uint32_t> list_of_key_;  // for each key, the index of its latest shared list
 };
 
 }  // namespace faultrig

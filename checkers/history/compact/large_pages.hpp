@@ -1,6 +1,5 @@
-// Allocates arrays whose length is known. Memory costs most where it is touched for the first time,
-// page by page; in large pages that takes a fraction of the time. Advice only: where the kernel has
-// no large pages, everything works as without it.
+// Backs large arrays with huge pages, which saves most of the cost of the page faults when memory
+// is first touched. This is only a hint to the kernel, and is harmless without huge pages.
 #pragma once
 
 #include <cstddef>
@@ -8,7 +7,7 @@
 
 namespace faultrig {
 
-// For memory that nobody has touched yet. Short pieces are left alone.
+// Requests huge pages for a range that has not been touched yet. Does nothing for a short range.
 void prefer_large_pages(void* begin, std::size_t bytes);
 
 template <typename T>

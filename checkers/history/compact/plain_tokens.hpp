@@ -1,4 +1,4 @@
-// The tokens that most histories consist of. These functions read from a text that ends in NUL
+// Fast parsers for the most common tokens in histories. They read from a text that ends in NUL
 // bytes (text_pieces.hpp). Each returns the position after its token, or nullptr if there is none.
 #pragma once
 
@@ -39,7 +39,8 @@ inline const char* end_of_class(const char* at, CharacterClass wanted) {
 inline constexpr std::array<std::uint64_t, 9> powers_of_ten = {
     1, 10, 100, 1'000, 10'000, 100'000, 1'000'000, 10'000'000, 100'000'000};
 
-// The number that eight digits stand for. Each byte is the value of a digit, the first one lowest.
+// Converts eight decimal digits to a number. Each byte holds one digit, the first in the lowest
+// byte.
 [[gnu::always_inline]] inline std::uint64_t value_of_digits(std::uint64_t digits) {
   digits = (digits * (10 * 0x100 + 1) >> 8) & 0x00FF00FF00FF00FFULL;
   digits = (digits * (100 * 0x10000 + 1) >> 16) & 0x0000FFFF0000FFFFULL;
@@ -56,7 +57,7 @@ inline constexpr std::array<std::uint64_t, 9> powers_of_ten = {
   return count;
 }
 
-// Digits without a leading zero, up to INT64_MAX.
+// Parses a nonnegative integer without a leading zero, up to INT64_MAX.
 [[gnu::always_inline]] inline const char* natural(const char* at, std::int64_t& out) {
   constexpr std::size_t max_digits = 19;  // as many as nanoseconds since 1970 have
   std::uint64_t number = 0;
@@ -81,12 +82,12 @@ inline constexpr std::array<std::uint64_t, 9> powers_of_ten = {
   return at;
 }
 
-// Passes `at` on if a token can end there.
+// Returns `at` if it points to a delimiter, and nullptr otherwise.
 [[gnu::always_inline]] inline const char* ended(const char* at) {
   return at != nullptr && is_in_class(*at, after_token) ? at : nullptr;
 }
 
-// ASCII text without escapes.
+// Parses a quoted ASCII string without escapes.
 inline const char* quoted(const char* at, std::string_view& out) {
   if (*at != '"') return nullptr;
   const char* const end = end_of_class(at + 1, in_quotes);
@@ -101,7 +102,7 @@ inline const char* keyword(const char* at, std::string_view& out) {
   return out.empty() ? nullptr : ended(end);
 }
 
-// `expected` must be shorter than the padding.
+// Matches the token `expected`, which must be shorter than the padding.
 [[gnu::always_inline]] inline const char* literal(const char* at, std::string_view expected) {
   const bool is_there = std::memcmp(at, expected.data(), expected.size()) == 0;
   return is_there ? ended(at + expected.size()) : nullptr;

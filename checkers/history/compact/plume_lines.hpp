@@ -9,7 +9,8 @@
 
 namespace faultrig {
 
-// Returns nothing for any other text. Throws ReadingTooLong and std::length_error.
+// Parses a history in Plume's format. Returns nullopt for any other text. Throws ReadingTooLong and
+// std::length_error.
 std::optional<CompactHistory> read_plume_lines(const TextSource& source);
 
 }  // namespace faultrig

@@ -20,8 +20,9 @@
 
 namespace faultrig {
 
-// Returns nothing if the text is not a regular history; the general reader then reports any error.
-// `name` names the text in warnings. Throws ReadingTooLong and std::length_error.
+// Parses a regular history in one pass. Returns nullopt if the text is not one; the general reader
+// then reports any error. `name` names the text in warnings. Throws ReadingTooLong and
+// std::length_error.
 std::optional<CompactHistory> read_regular_events(const TextSource& source, EventSyntax syntax,
                                                   const std::string& name, Keyed keyed);
 

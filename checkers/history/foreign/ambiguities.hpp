@@ -1,4 +1,4 @@
-// Finds what another tool's file leaves ambiguous, and offers the alternative readings.
+// Finds what is ambiguous in another tool's file, and records the alternative interpretations.
 #pragma once
 
 #include <cstdint>
@@ -14,32 +14,34 @@
 
 namespace faultrig {
 
-// Fields that were not used, and what they might mean all the same.
+// Tracks the fields that the reader did not use, in case they affect the verdict.
 //
-// A field that is the same in every event says nothing. One that differs is named in a warning,
-// whatever it is. It may change the verdict only if its name is unknown and it could tell objects
-// apart: short values, of which some come again (a trace id never does). Memory: those values.
-
+// A field that is the same in every event is ignored, and one that varies is named in a warning. It
+// can change the verdict only if its name is unknown and it could be a key: its values are short,
+// and some of them repeat (a trace id never does). Memory: those values.
 class OpenFields {
  public:
+  // A field whose name is not in the vocabulary.
   struct Unheard {
     std::string name;
     const std::unordered_map<std::int64_t, Value>* values;  // by number of the event
   };
 
-  // `event`: its number. `is_known`: the name is, and what it means changes nothing.
+  // Records an unused field of the event with the number `event`. `is_known` means that the name is
+  // recognized, and known not to matter.
   void add(std::int64_t event, const std::string& name, const Value& value, bool is_known);
-  // They joined the events of operations, and say nothing more.
+  // Drops the `id` fields, once they have been used to pair invocations with completions.
   void forget_ids();
   bool empty() const { return fields_.empty(); }
-  // Names of those that differ from event to event, in quotes, with commas; empty for none.
+  // Returns the quoted names of the fields that vary, separated by commas; empty if none does.
   std::string differing() const;
   void warn_of_differing(const std::string& source, std::vector<std::string>& warnings) const;
-  // The names of those that hold a version or a condition, which a plain register ignores.
+  // Returns the names of the fields that hold a version or a condition, which a plain register
+  // ignores.
   std::vector<std::string> versions() const;
-  // Those whose names nobody knows. They live as long as this.
+  // Returns the fields with unknown names. The result points into this object.
   std::vector<Unheard> unheard() const;
-  // The fields among these that may name an object.
+  // Returns the unknown fields that could be the key of their operation.
   std::vector<Unheard> possible_keys() const;
 
  private:
@@ -47,35 +49,36 @@ class OpenFields {
     Value first;
     bool differs = false;
     bool is_known = false;
-    std::unordered_map<std::int64_t, Value> values;  // of unknown names
+    std::unordered_map<std::int64_t, Value> values;  // by event; only if the name is unknown
   };
   std::map<std::string, Field> fields_;
 };
 
-// What another program's file leaves open, as other readings of its history (other_reading.hpp):
-//
-//   a field that was not used and could name the object      the same operations on several objects
-//   a completed read that does not say what came back        the read claims nothing
-//   no completed read, or no write, tells a value            nobody can check it
-//   a write that does not say what it wrote                  nobody can call it wrong
-//   an outcome like "aborted", outside of Jepsen's types     nothing was done; nobody knows
-//   an outcome in a word that nobody here knows              it was done
-//   times tell another order than lines that may be right    the order of the lines
-//   an excerpt does not show what its objects held before    nobody can call it wrong
-//
-// Cost: linear, and nothing where all is clear.
-
+// What the reader could not determine about another tool's file.
 struct ForeignDoubts {
   FoundOrder order;
-  bool is_beginning_known = true;   // false: an excerpt, and nobody knows what the objects held
+  bool is_beginning_known = true;   // false for an excerpt whose initial state is unknown
   bool may_have_other_keys = true;  // false: the user said what the keys are
-  // Another order that the file may mean: places by number of the event; empty for none.
+  // Another possible order of the events, as the position of each by its number. Empty if there is
+  // none.
   std::vector<std::int64_t> other_places;
-  std::string other_order;  // in words
-  std::string refusal;      // the first word that says that nothing was done; empty for none
+  std::string other_order;  // a description of that order
+  std::string refusal;      // the first outcome that claims no effect, like "aborted"; or empty
 };
 
-// `events` as they became the history, which has an operation for each invocation, in order.
+// Attaches an alternative interpretation (other_reading.hpp) to `history` for each ambiguity:
+//
+//   an unused field could be a key                  the operations are on several objects
+//   a completed read has no result                  the read constrains nothing
+//   no completed read, or no write, has a value     the history cannot be checked
+//   a write has no value                            a violation is uncertain
+//   an outcome like "aborted", not a Jepsen type    either fail or info
+//   an unrecognized outcome                         it may be ok
+//   the times contradict a plausible line order     the order of the lines
+//   an excerpt does not show the initial state      a violation is uncertain
+//
+// `history` must have one operation for each invocation in `events`, in order. Cost: linear, and
+// none if nothing is ambiguous.
 void add_doubts(const ForeignDoubts& doubts, const std::vector<ForeignEvent>& events,
                 const OpenFields& open, History& history);
 

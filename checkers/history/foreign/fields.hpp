@@ -1,5 +1,10 @@
-// Interprets the fields of one map in another tool's history: collects them by meaning, then
-// decides which event they describe.
+// Interprets one map of another tool's history as an event, or as a record of a whole operation.
+//
+// The fields are first collected by meaning, which follows from their names (vocabulary.hpp). If a
+// name is ambiguous, its value decides: "call" is a time or the name of a method, and "response" is
+// the end time if the file has no other, and otherwise the result. The request and the response may
+// be nested maps (input, output). Unused fields are passed on to the caller. Cost: linear in the
+// fields.
 #pragma once
 
 #include <array>
@@ -17,40 +22,34 @@
 
 namespace faultrig {
 
-// What one map of another program's history says, whatever it calls its fields: an event, one half
-// of an operation, or a record of a whole one.
-//
-// Names decide (vocabulary.hpp), and where a name may mean two things, what stands there: "call"
-// is a time, or the name of a method; "response" is the time of the end where the file has no other
-// one, else what came back. What was asked and answered may stand in maps of their own (input,
-// output). Fields that were not understood or not needed are handed on. Cost: linear in the fields.
-
-// Points into the map it was read from.
+// The content of one map, independent of what the tool calls its fields. It points into that map.
 struct ToldFields {
+  // A record describes a whole operation, and an event only its invocation or completion.
   enum class Shape : std::uint8_t { event, record, neither };
+  // A field that was not used.
   struct Rest {
     const std::string* name;
     const Value* value;
-    bool may_matter;  // false: known to be for people, or said by another field too
+    bool may_matter;  // false if it is only informational, or duplicates another field
   };
 
   Shape shape = Shape::neither;
-  Half half = Half::unsaid;  // of an event
+  Half half = Half::unsaid;  // whether an event is an invocation or a completion
   Ending ending = Ending::unsaid;
-  bool is_certain = false;  // the type of an event told its ending, as Jepsen's do
-  std::string odd_word;     // an outcome that is in no table
-  std::string refusal;      // what says that nothing was done, if nothing says otherwise: "aborted"
-  std::string odd_time;     // a text in the place of a time, and none
-  std::string f;            // empty: not said
-  Value process;            // nil: not said
-  Value place;
-  Value call_id;
+  bool is_certain = false;  // the outcome comes from the event's type, as in Jepsen
+  std::string odd_word;     // the outcome if it was not recognized; otherwise empty
+  std::string refusal;      // an uncontradicted claim of no effect, like "aborted"; or empty
+  std::string odd_time;     // the text of a time field that could not be parsed, or empty
+  std::string f;            // empty if absent
+  Value process;            // nil if absent
+  Value place;              // the node that got the request; nil if absent
+  Value call_id;            // links an invocation to its completion; nil if absent
   std::optional<Value> key;
-  bool has_key_parts = false;  // the key is a map of them, by the names of their fields
-  Value argument;              // of a cas [from, to]
-  bool has_argument = false;   // false: no field says what was asked for
-  Value answer;
-  bool has_answer = false;  // false: no field says what came back
+  bool has_key_parts = false;  // the key is composite: a map of several fields by name
+  Value argument;              // [from, to] for a cas
+  bool has_argument = false;   // false if no field holds an argument
+  Value answer;                // the result
+  bool has_answer = false;     // false if no field holds a result
   std::optional<ToldTime> time;
   std::optional<ToldTime> start;
   std::optional<ToldTime> end;
@@ -60,30 +59,29 @@ struct ToldFields {
   std::vector<Rest> rest;
 };
 
+// Interprets the maps of one file in order. Earlier maps help to resolve ambiguous field names.
 class FieldReader {
  public:
-  // Requires a map, which must outlive the result.
+  // Interprets `map`, which must be a map and outlive the result.
   ToldFields read(const Value& map);
 
  private:
   FieldMeanings meanings_;
-  bool has_halves_ = false;    // some map was the half of an operation
-  bool has_real_end_ = false;  // some record calls its end by a name that means nothing else
+  bool has_halves_ = false;    // an earlier map was an invocation or a completion
+  bool has_real_end_ = false;  // an earlier record had an unambiguous field for its end time
 };
 
-// Whether the map alone tells of a whole operation.
+// Returns whether the map describes a whole operation, as opposed to one event.
 bool is_record(const Value& map);
 
-// The fields of one map by what they mean, before anybody says what they mean together:
-// the surest of each kind, labels, keys, and what the map tells of times and
-// outcomes. Points into the map. Cost: linear in the fields.
-
+// The best field found so far for one FieldKind. The pointers are null if there is none.
 struct FieldSlot {
   const std::string* name = nullptr;
   const Value* value = nullptr;
-  std::uint8_t rank = 255;
+  std::uint8_t rank = 255;  // see FieldMeaning::rank
 };
 
+// A field such as `type` or `kind`, whose value may name an operation, an outcome or an event type.
 struct FieldLabel {
   const std::string* name;
   const Value* value;
@@ -92,34 +90,41 @@ struct FieldLabel {
 
 bool is_one_of_names(std::string_view word, std::initializer_list<std::string_view> names);
 
+// Sorts the fields of one map by meaning, before they are interpreted together. It keeps the best
+// field of each kind, all labels and keys, and the times and outcomes. It points into the map.
 class GatheredFields {
  public:
   GatheredFields(FieldMeanings& meanings, ToldFields& told) : meanings_(meanings), told_(told) {}
 
+  // Whether a map is the outermost one, a nested request or a nested response.
   enum class Part : std::uint8_t { whole, asked, answered };
 
   void gather(const Value& map, Part part);
   const Value* value_of(FieldKind kind) const { return slot(kind).value; }
   const FieldSlot& slot(FieldKind kind) const { return slots_[static_cast<std::size_t>(kind)]; }
   bool is_there(FieldKind kind) const { return is_there_[static_cast<std::size_t>(kind)]; }
+  // Treats `late_answer` as the result, and not as the end time.
   void take_late_answer() { offer(*late_name_, *late_answer, {FieldKind::answer, 1}); }
-  // What a cas expects; of any other operation what it found there.
+  // Files the "old value" field, if any, under `kind`: it is the expected value of a cas, and the
+  // result of any other operation.
   void take_old_value(FieldKind kind);
-  // What an outcome says of a refusal.
+  // Records whether an outcome field claims, or denies, that the operation had no effect.
   void hear(const std::string& name, const Value& value, FieldKind kind);
 
   std::vector<FieldLabel> labels;
   std::vector<std::pair<const std::string*, const Value*>> keys;
-  const Value* late_answer = nullptr;  // which may be the time of the end
-  Ending trouble = Ending::unsaid;
-  bool is_refusal_denied = false;
+  const Value* late_answer = nullptr;  // a field like "response": the result or the end time
+  Ending trouble = Ending::unsaid;     // the outcome that error fields imply
+  bool is_refusal_denied = false;      // some field says that the outcome is unknown
 
  private:
   void leave(const std::string& name, const Value& value, bool may_matter);
+  // Keeps the field if it outranks the current one of its kind. The loser counts as unused.
   void offer(const std::string& name, const Value& value, FieldMeaning meaning);
-  // {"op": "put", "key": "k", "value": 1}: a map whose fields speak of an operation. A map that is
-  // itself called a value must clearly be none: it has a key, and at most a value.
+  // Returns whether a nested map describes a request, like {"op": "put", "key": "k", "value": 1}.
+  // If its field is itself called a value (`is_itself`), it must have a key and at most a value.
   bool speaks(const Value& map, bool is_itself);
+  // Returns whether a nested map describes a response, and is not just the returned value.
   bool tells(const Value& map);
   void take_time(const std::string& name, const Value& value, FieldMeaning meaning);
   void take_outcome(const std::string& name, const Value& value, FieldMeaning meaning);

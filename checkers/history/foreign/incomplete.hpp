@@ -9,21 +9,19 @@
 
 namespace faultrig {
 
-// Histories that begin in the middle, as people cut them out of logs: the first events are answers
-// to questions that stand further up.
-//
-// A request from before the first line counts as sent when the excerpt began. What a register held
-// then is the first value that a read or a cas found before anybody had begun to write it, or else
-// the only value found before the first write completed. It is put in as a write that was done
-// before. The start of other objects stays unknown. Cost: linear.
-
-// Puts the missing invocations in front, says so in a warning, and returns whether there were any.
-// Does nothing where no event is an invocation.
+// Repairs an excerpt cut from a log, whose first completions have no invocations. It inserts those
+// at the start, adds a warning, and returns whether any were missing. It does nothing if no event
+// is an invocation. Cost: linear.
 bool complete_excerpt(std::vector<ForeignEvent>& events, const std::string& source,
                       std::vector<std::string>& warnings);
 
-// Puts in what registers held. Needs keys apart from values. `process`: nobody else's. Returns
-// whether it is known what the objects held.
+// Infers the initial value of each register in an excerpt, and prepends a write of it by `process`,
+// which must be unused. Returns whether the initial state is now known. The keys must have been
+// split from the values.
+//
+// The initial value is the first one that a read or a cas observed before any write of it began, or
+// else the only one observed before the first write completed. The initial state of other objects
+// stays unknown. Cost: linear.
 bool add_what_was_there(std::vector<ForeignEvent>& events, ProcessId process);
 
 // If no event is an invocation, puts one before each completion. That keeps the order within each
@@ -35,19 +33,17 @@ void add_all_invocations(std::vector<ForeignEvent>& events);
 void flatten_drains(std::vector<ForeignEvent>& events,
                     const std::function<ProcessId(ProcessId)>& another_process);
 
-// Histories of transactions in which invocations or completions are missing, or stand there twice,
-// as Elle takes them: many are written down when a transaction has ended, and only then.
-//
-//   a completion alone         it began when its process was free
-//   an invocation alone        unknown, and its process goes on as another one
-//   the same event once more   counts once
-//
-// What is certain of the order stays: nobody is said to have begun later than that. Cost: linear.
-
-// Whether all that clients did are transactions, and there are some.
+// Returns whether there are client operations, and all of them are transactions.
 bool has_only_transactions(const std::vector<ForeignEvent>& events);
 
-// Completes the events in place, and says in one warning each what was missing.
+// Repairs a history of transactions with missing or repeated events, as Elle accepts them; many
+// tools log a transaction only when it has ended. It adds one warning for each kind of repair:
+//
+//   a completion alone     it is invoked as soon as its process was idle
+//   an invocation alone    its outcome is unknown, and its process continues as a new one
+//   a repeated event       it counts once
+//
+// Invocations are placed as early as possible, so no real-time order is invented. Cost: linear.
 void complete_transactions(std::vector<ForeignEvent>& events, const std::string& source,
                            std::vector<std::string>& warnings);
 

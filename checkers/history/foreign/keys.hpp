@@ -1,10 +1,9 @@
-// Histories of several objects whose values are pairs [key, value], as Jepsen's `independent`
-// writes them: whether a history is one, and its events with key and value apart.
+// Detects histories whose values are [key value] pairs, as Jepsen's `independent` writes them, and
+// splits the keys from the values.
 //
-// Only invocations decide: completions lose their pair when something goes wrong. A completion has
-// the key of its invocation. An operation that names no key belongs to every key, as in Jepsen, and
-// so becomes one for each. Cost: linear, and for those operations their number times that of keys,
-// which is bounded.
+// Only invocations decide, because a completion may lose its pair after an error. A completion gets
+// the key of its invocation. As in Jepsen, an operation without a key applies to every key, so it
+// is copied for each. Cost: linear, plus those copies, whose number is bounded.
 #pragma once
 
 #include <functional>
@@ -15,30 +14,33 @@
 
 namespace faultrig {
 
-// Whether the values of a history are pairs [key, value].
+// Whether the values of a history are [key value] pairs. `find_out` detects it from the content.
 enum class Keyed { yes, no, find_out };
 
+// The result of detecting [key value] pairs.
 struct KeyedLook {
   bool is_keyed = false;
-  // Where only some invocations look so: the line of one that does not, and it in words.
+  // If only some invocations are pairs: the line of one that is not, and its description.
   std::int64_t odd_line = 0;
   std::string odd_one;
-  std::int64_t key_field_line = 0;  // of the first of a few events that have a key field as well
+  std::int64_t key_field_line = 0;  // the first event that also has a key field; 0 if none has
 };
 
-// Keyed is where every invocation names a key, or nothing at all, and some of them make sense only
-// so: a read of [key nil], a cas of [key [from to]] or [key from to]. Where all of these are
-// answered without a key, there are none.
+// Detects whether values are [key value] pairs. They are if every invocation has a key or no value,
+// and some make sense only with a key: a read of [key nil], or a cas of [key [from to]] or [key
+// from to]. They are not if all of those complete without a key.
 KeyedLook look_for_keys(const std::vector<ForeignEvent>& events);
 
-// The same, event by event.
+// The incremental form of `look_for_keys`.
 class KeyEvidence {
  public:
   void add_event(const Event& event, std::int64_t line);
-  // For each ok completion.
+  // Must be called for each ok completion.
   void add_answer(const Event& invocation, const Event& completion);
-  // Some invocation makes sense only with a key. Later events may still contradict that.
+  // Returns whether some invocation makes sense only with a key. Later events may still contradict
+  // that.
   bool suggests_keys() const { return look_.is_keyed && 4 * with_key_field_ < events_; }
+  // Returns the conclusion from the events so far.
   KeyedLook look() const;
 
  private:
@@ -50,16 +52,18 @@ class KeyEvidence {
 
 // Moves the key out of the value. Returns false if the value is not a pair.
 bool split_key(Event& invocation);
-// The same for the completion of an invocation that has a key.
+// Moves the key out of a completion's value. If that is not a pair, the completion gets the key of
+// its invocation.
 void give_key_of(const Event& invocation, Event& completion);
 
-// `another_process` makes a process of the same name. Throws HistoryError with `source` when there
-// would be too many operations.
+// Splits the keys from the values of all events. `another_process` allocates a new process with the
+// same name, for the copies of an operation without a key. Throws HistoryError if there would be
+// too many operations.
 void split_keys(std::vector<ForeignEvent>& events, const std::string& source,
                 const std::function<ProcessId(ProcessId)>& another_process);
 
-// Keys that are maps of several fields, {"key": 1, "table": "t"}, without the parts that are the
-// same in all events; of a single part only its value stays, and no key where all are the same.
+// Simplifies composite keys, like {"key": 1, "table": "t"}, by dropping the parts that are the same
+// in all events. A single remaining part becomes the key, and with none there is no key.
 void settle_key_parts(std::vector<ForeignEvent>& events);
 
 }  // namespace faultrig

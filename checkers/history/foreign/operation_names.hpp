@@ -1,8 +1,8 @@
-// What the words of other tools' operations mean here:
+// Classifies and normalizes the operations of other tools by their names:
 //
-//   try_lock, try_acquire ...      lock, acquire; whoever was told no (false) took nothing
-//   write nil, completed with 3    a write of 3, where no write of the file says it before
-//   no f, value [[:r 1 nil]]       a transaction, as Elle takes them
+//   try_lock, try_acquire ...      lock, acquire; a result of false means that it failed
+//   write nil, completed with 3    a write of 3, if no write in the file is invoked with its value
+//   no f, value [[:r 1 nil]]       a transaction, as in Elle
 //
 // Cost: linear.
 #pragma once
@@ -15,32 +15,32 @@
 
 namespace faultrig {
 
-// A list of micro-operations: [[:r 1 nil] [:w 2 3]].
+// Returns whether the value is a list of micro-operations: [[:r 1 nil] [:w 2 3]].
 bool is_transaction(const Value& value);
 
-// Whether an operation of this name changes a value and tells nothing: write, put, enqueue ...
+// Returns whether `f` names a mutation without a result, such as write, put or enqueue.
 bool is_blind_write(std::string_view f);
 
-// Whether it needs to be told a value, whatever the program calls it: also send, store, sadd.
+// Returns whether `f` requires an argument, as blind writes do, and also send, store and sadd.
 bool needs_a_value(std::string_view f);
 
-// Whether it changes a number by one where it is told no amount: incr, acquire.
+// Returns whether `f` takes an optional amount that defaults to one, as incr and acquire do.
 bool may_need_an_amount(std::string_view f);
 
-// Whether an operation of this name answers with a value and is asked for none: read, dequeue, pop.
+// Returns whether `f` takes no argument and returns a value, as read, dequeue and pop do.
 bool asks_for_a_value(std::string_view f);
 
-// Whether an operation of this name leaves the object as it is, answered or not: read, size, has.
+// Returns whether `f` is read-only, as read, size and has are.
 bool changes_nothing(std::string_view f);
 
-// Needs events that know their partners. Throws HistoryError with `source` and the line of an
-// operation that may have written nobody knows what.
+// Normalizes try-locks, and writes whose value appears only in the completion. The events must be
+// paired. Throws HistoryError with the line of an operation that may have written an unknown value.
 void settle_words(std::vector<ForeignEvent>& events, const std::string& source);
 
-// The part of settle_words that needs only one event: try-lock is lock, and `false` is a failure.
+// Renames a try-lock to a lock, and turns its result `false` into a failure.
 void settle_lock(Event& event);
 
-// Whether a write of a register has completed with another value than it was invoked with.
+// Returns whether a register write completed with a value other than its argument.
 bool completes_with_other_value(const Event& completion, const Value& argument);
 
 // Knossos takes a write's value from its completion, which may add a version to it. If reads return

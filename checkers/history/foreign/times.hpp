@@ -1,10 +1,10 @@
-// Times as other programs write them: whole numbers, seconds with a point, texts with a unit
-// ("1.5ms"), dates ("2024-05-01T10:00:00.25Z"), and all of these in quotes.
+// Parses the timestamps of other tools: integers, fractional seconds, numbers with a unit ("1.5ms")
+// and dates ("2024-05-01T10:00:00.25Z"), quoted or not.
 //
-// A whole number without a unit counts nanoseconds, unless the file has times with a point too:
-// then all of them are seconds, or what their length says. So whoever reads a file asks TimeScale
-// when it has seen them all. A date without
-// a zone is one of UTC; between the dates of one file that changes nothing. Cost: none to speak of.
+// An integer without a unit counts nanoseconds, unless the file also has fractional times. Then all
+// are seconds, or the unit that their magnitude suggests, so a reader must see all times before it
+// converts any (`TimeScale`). A date without a zone is UTC, which does not affect the order within
+// a file. Cost: negligible.
 #pragma once
 
 #include <cstdint>
@@ -25,32 +25,34 @@ enum class TimeUnit : std::uint8_t {
   minutes,
 };
 
+// A parsed timestamp, whose unit may not be known yet.
 struct ToldTime {
   Time time{};
-  bool is_plain = false;  // a whole number whose unit nobody said
-  // What a number with a point was taken to count, where nobody said it.
+  bool is_plain = false;  // it was an integer without a unit
+  // The unit that was assumed for a fractional number without one.
   TimeUnit guessed = TimeUnit::unsaid;
 };
 
-// Nothing for what is no time, or beyond what 64 bits of nanoseconds hold.
+// Parses a timestamp. Returns nullopt if the value is not one, or overflows 64 bits of nanoseconds.
 std::optional<ToldTime> time_from(const Value& value, TimeUnit unit = TimeUnit::unsaid);
-// "2024-05-01T10:00:00.25+02:00", also with a blank for the T, a comma for the point or no zone.
+// Parses a date like "2024-05-01T10:00:00.25+02:00". The T may be a space, the point may be a
+// comma, and the zone may be missing.
 std::optional<Time> time_of_date(std::string_view text);
 
-// What to tell whoever wrote a text in the place of a time.
+// Returns the error message for a timestamp that cannot be parsed.
 std::string cannot_read_time(const std::string& text);
 
-// The time of a plain number that is so long that it counts from 1970, in whatever unit; 0 for
-// others.
+// Interprets a number as a Unix time, in the unit that puts it between about 2000 and 2100. Returns
+// 0 if no unit does.
 Time time_since_1970(std::int64_t number);
 
-// What the plain numbers of one file count.
+// Infers the unit of a file's integer timestamps from its fractional ones.
 class TimeScale {
  public:
   void see(const ToldTime& told) {
     if (told.guessed != TimeUnit::unsaid) unit_ = told.guessed;
   }
-  // The time in nanoseconds, once everything was seen.
+  // Converts a timestamp to nanoseconds. Call it after `see` has been given all times of the file.
   Time settled(const ToldTime& told) const;
 
  private:

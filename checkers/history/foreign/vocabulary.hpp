@@ -11,25 +11,20 @@
 
 namespace faultrig {
 
-// What other programs call the fields of their histories: process, client_id, threadId ... are one
-// thing, start_ms and beginTime another.
-//
-// A name is read in any case, without _, - and blanks, and may end in a unit of time. If several
-// fields say the same thing, the one named first in the table counts, since it is the surer name. A
-// name that is not in the table may mean anything (ambiguities.hpp). Cost: a look-up.
-
+// What a field of another tool's history means. For example, process, client_id and threadId are
+// one kind, and start_ms and beginTime another.
 enum class FieldKind : std::uint8_t {
-  unheard,    // of a name that nobody here knows
-  note,       // for people, or known not to change what happened: host, trace_id, attempt
-  process,    // who asks
-  place,      // who was asked: node, server
+  unheard,    // an unknown name, which may mean anything (ambiguities.hpp)
+  note,       // informational, and irrelevant to the check: host, trace_id, attempt
+  process,    // the client
+  place,      // the target of the request: node, server
   call_id,    // the same in the two events of one operation
   operation,  // f, op, method
-  label,      // type, kind, event: a word that may be an operation, an outcome or a half of one
+  label,      // type, kind, event: may name an operation, an outcome or an event type
   outcome,    // status, success, code
   trouble,    // error, timeout
   presence,   // found, exists
-  value,      // what was asked for, and of a read what it returned
+  value,      // the argument, or the result of a read
   answer,     // result, output
   key,        // the object; several fields of this kind name it together
   from,       // of a cas or a transfer
@@ -45,13 +40,14 @@ inline constexpr std::size_t field_kinds = static_cast<std::size_t>(FieldKind::i
 
 struct FieldMeaning {
   FieldKind kind = FieldKind::unheard;
-  std::uint8_t rank = 0;  // the smaller, the surer
-  TimeUnit unit = TimeUnit::unsaid;
+  std::uint8_t rank = 0;  // among fields of one kind, the lowest rank is the most reliable and wins
+  TimeUnit unit = TimeUnit::unsaid;  // from a suffix of the name, as in start_ms
 };
 
+// Looks up a field name, ignoring case, `_`, `-` and spaces. The name may end in a unit of time.
 FieldMeaning meaning_of(std::string_view field);
 
-// The same, and quick for names that come again and again.
+// A cache for `meaning_of`.
 class FieldMeanings {
  public:
   FieldMeaning of(const std::string& field) {
@@ -64,26 +60,27 @@ class FieldMeanings {
   std::unordered_map<std::string, FieldMeaning> known_;
 };
 
-// How other programs name the outcome of an operation: "failed", TIMEOUT, 503, acked: false.
+// The outcome of an operation as another tool reports it: "failed", TIMEOUT, 503, acked: false.
+// Numbers are HTTP status codes, or 0 for success.
 //
-// What was answered with "done" took effect. Everything else claims as little as the word allows:
-// `refused` says that nothing happened, `unsure` that nobody knows. A word that is in no table is
-// `odd`: whoever reads it must say so and not guess. Numbers are those of HTTP, or 0 for "fine".
-
-// The later, the more it counts where two fields say different things.
+// `done` means that it took effect, `absent` that the key was not found, `refused` that it claims
+// to have had no effect, and `unsure` that the effect is unknown. `odd` is an unrecognized word,
+// which the reader must report and not guess at. If two fields disagree, the later enumerator wins.
 enum class Ending : std::uint8_t { unsaid, done, absent, refused, odd, unsure };
 
-// Which half of an operation an event is, where a word says so: "request", "returned".
+// Whether an event is an invocation or a completion, if a word like "request" or "returned" says
+// so.
 enum class Half : std::uint8_t { unsaid, invocation, completion };
 
+// Classifies an event type. Returns `unsaid` if it names neither an invocation nor a completion.
 Half half_named(std::string_view word);
-// `odd` for a word that names no ending.
+// Classifies an outcome such as "failed". Returns `odd` if it is not recognized.
 Ending ending_named(std::string_view word);
-// What a field of kind outcome, trouble or presence says.
+// Returns the outcome implied by a field of the kind `outcome`, `trouble` or `presence`.
 Ending ending_in(const std::string& field, FieldKind kind, const Value& value);
 
-// Whether the field says that nothing was done. `denied`: it says that nobody knows, as a timeout
-// does, whatever other fields say.
+// Whether a field claims that the operation had no effect. `denied` means that the effect is
+// unknown, as after a timeout, whatever other fields claim.
 enum class Refusal : std::uint8_t { unsaid, said, denied };
 Refusal refusal_in(const std::string& field, FieldKind kind, const Value& value);
 

@@ -16,13 +16,14 @@ namespace faultrig {
 
 inline constexpr const char* etcd_checker = "revisioned-kv";
 
-// These two fill in f, input, output, outcome and error.
+// Converts a request and its response. Only f, input, output, outcome and error are filled in.
 Operation translate_etcd_request(const Value& input, const Value& output, std::int64_t line,
                                  SkippedInput& skipped);
-// A watch takes place at the time of its last response.
+// Converts a watch, filling in the same fields. A watch takes place at the time of its last
+// response.
 Operation translate_etcd_watch(const Value& record, std::int64_t line, SkippedInput& skipped);
 
-// Whether the map is a line of watch.json.
+// Returns whether the map is a line of watch.json.
 bool is_etcd_watch(const Value& record);
 
 }  // namespace faultrig

@@ -182,9 +182,8 @@ void read_lincheck(std::string_view text, const std::string& source, const ReadO
   result = std::move(tables.front());
 }
 
-// Which format a text is in, by looking at it (any_history.hpp).
-
-// #{...}, #_, #jepsen.history.Op{...} and the like, where # begins no comment.
+// Returns whether a leading # begins an EDN form, like #{...}, #_ or #jepsen.history.Op{...}, and
+// not a comment.
 bool is_tagged(std::string_view text) {
   if (text.size() < 2 || text[0] != '#') return false;
   if (text[1] == '{' || text[1] == '_') return true;

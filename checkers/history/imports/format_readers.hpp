@@ -1,5 +1,5 @@
-// Reads a text whose format is known, and that holds nothing but the history. any_history.hpp finds
-// the format, and checkers/history/pasted/wrapped_history.hpp what stands among other text.
+// Reads a text whose format is known and that holds nothing but the history. any_history.hpp
+// detects the format, and pasted/wrapped_history.hpp extracts histories from surrounding text.
 #pragma once
 
 #include <string>
@@ -10,19 +10,19 @@
 
 namespace faultrig {
 
-// Fills in `result`. Throws HistoryError.
+// Parses `text` in the given format into `result`. Throws HistoryError.
 void read_as(HistoryFormat format, std::string_view text, const std::string& source,
              const ReadOptions& options, AnyHistory& result);
 
 RecordOptions record_options(const ReadOptions& options);
 
-// Takes what the maps tell, when all have been added.
+// Builds the history from all maps that were added, and stores it and its metadata in `result`.
 void finish_maps(MapEvents& maps, const ReadOptions& options, AnyHistory& result);
 
-// Whether JSON lines are as faultrig writes them, down to the spaces.
+// Returns whether JSON lines are formatted exactly as faultrig writes them, including spaces.
 bool is_spelled_as_ours(std::string_view text);
 
-// The warning for a text that ends inside its last event.
+// Returns the warning for a text that ends inside its last event.
 std::string cut_off_warning(const std::string& source, std::int64_t line);
 std::string commented_out_warning(const std::string& source, std::int64_t line);
 

@@ -19,7 +19,7 @@
 
 namespace faultrig {
 
-// One history for each such table in the text. Throws HistoryError.
+// Returns one history for each Lincheck table in the text. Throws HistoryError.
 std::vector<AnyHistory> read_lincheck_tables(std::string_view text, const std::string& source,
                                              const std::string& model);
 

@@ -13,28 +13,27 @@
 
 namespace faultrig {
 
-// Histories that are maps, in JSON or EDN: events with Jepsen's words (foreign_events.hpp), or one
-// record an operation with the times of call and return (operation_records.hpp); both in an array,
-// one after the other, or as the one list in a map around them.
-
+// Builds a history from JSON or EDN maps. Each is a Jepsen-style event (foreign_events.hpp), or a
+// record of a whole operation with its call and return times (operation_records.hpp). The maps may
+// be in an array, follow each other, or be the only list in an enclosing map.
 class MapEvents {
  public:
   explicit MapEvents(const std::string& source, RecordOptions options = {})
       : source_(source), events_(source), records_(source, std::move(options)) {}
 
-  // Throws HistoryError with the line.
+  // Adds an event or a record. Throws HistoryError with the line.
   void add(const Value& map, std::int64_t line);
   bool is_empty() const { return events_.is_empty() && records_.is_empty() && calls_.empty(); }
-  // The text ends inside a map. Without its last event a history is that of a shorter run, but a
+  // Notes that the text ends inside a map. A lost last event only shortens the run, but a lost
   // record may be a write that others have seen.
   void skip_truncated(std::int64_t line);
-  // As ForeignEvents::finish.
+  // Builds the history; see ForeignEvents::finish.
   History finish(Keyed keyed, bool mends = true);
 
-  // After finish().
+  // Gives access to the warnings and other metadata. Call it after finish().
   const ForeignEvents& events() const { return events_; }
   void ignore_real_time() { events_.ignore_real_time(); }
-  // What the records say of themselves: a model, an initial value; empty for none.
+  // These return the model, initial value and checker that the records imply; empty if none.
   const std::string& model() const { return records_.model(); }
   const std::string& initial() const { return records_.initial(); }
   const std::string& checker() const { return records_.checker(); }
@@ -56,19 +55,18 @@ class MapEvents {
   std::int64_t porcupine_events_ = 0;
 };
 
-// Feeds the maps of a text of JSON. True when the text ends inside the last one, which is left out;
-// `line` is then where. Throws HistoryError.
+// Adds all maps of a JSON text to `events`. If the text ends inside the last map, it skips that
+// one, sets `line` to its line and returns true. Throws HistoryError.
 bool add_json_maps(std::string_view text, const std::string& source, MapEvents& events,
                    std::int64_t& line);
 
 // Splits a text of JSON maps, in an array or one after the other, into the maps. It only counts
 // braces, and leaves the content to the JSON parser. Cost: linear.
-
 class JsonMaps {
  public:
   explicit JsonMaps(std::string_view text) : text_(text) {}
 
-  // Empty at the end. `is_whole` is false when the text ends inside it.
+  // Returns the text of the next map, or an empty view at the end.
   std::string_view next() {
     skip_between();
     line = line_;
@@ -80,8 +78,8 @@ class JsonMaps {
     return text_.substr(begin, std::min(at_, text_.size()) - begin);
   }
 
-  bool is_whole = true;
-  std::int64_t line = 1;  // on which the map begins
+  bool is_whole = true;   // false if the text ends inside the map that next() returned
+  std::int64_t line = 1;  // the line on which that map begins
 
  private:
   void skip_between() {
@@ -91,7 +89,7 @@ class JsonMaps {
     }
   }
 
-  // False when the text ends before the map does.
+  // Advances past a map. Returns false if the text ends first.
   bool skip_map() {
     int depth = 0;
     bool in_string = false;

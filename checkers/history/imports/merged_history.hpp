@@ -1,8 +1,8 @@
-// Several files of one history, put together by their times: the log of each client in a file of
-// its own, as etcd's robustness tests write them.
+// Merges the files of one history by their timestamps, as when each client logs to its own file in
+// etcd's robustness tests.
 //
-// A process keeps its name with that of its file behind it, since the same number may be somebody
-// else in another file; places count within the file. Cost: n log n.
+// The file's name is appended to each process name, since two files may use one number for
+// different clients. Positions in messages refer to the original file. Cost: O(n log n).
 #pragma once
 
 #include <string>
@@ -17,10 +17,12 @@ struct HistoryPart {
   AnyHistory read;
 };
 
-// What tells the files apart: "client-1" and "client-2" of client-1/ops.json and client-2/ops.json.
+// Returns the part of each path that distinguishes it: "client-1" and "client-2" for
+// client-1/ops.json and client-2/ops.json.
 std::vector<std::string> distinct_names(const std::vector<HistoryPart>& parts);
 
-// `source` names the whole in errors. Throws HistoryError where a part has no times.
+// Merges the parts by time. `source` names the result in errors. Throws HistoryError if a part has
+// no times.
 AnyHistory merged_history(std::vector<HistoryPart> parts, const std::string& source);
 
 }  // namespace faultrig

@@ -14,14 +14,10 @@
 
 namespace faultrig {
 
-// Records of a key-value store whose puts are conditional on a version, as in MIT 6.5840 since
-// 2025:
+// Returns whether the model is for a key-value store whose puts are conditional on a version, as in
+// MIT 6.5840 since 2025. Its records become operations of `versioned-register`:
 //
-//   {"Input": {"Op": 1, "Key": "k", "Value": "a", "Version": 0}, "Output": {"Err": "ErrVersion"},
-//   ...}
-//
-// They become operations of the model `versioned-register`. Cost: linear.
-
+//   {"Input": {"Op": 1, "Key": "k", "Value": "a", "Version": 0}, "Output": {"Err": "ErrVersion"}}
 bool is_versioned_model(std::string_view model);
 
 // Whether the record shows that puts name the version they expect. A field called "version" could

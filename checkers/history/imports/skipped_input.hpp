@@ -12,17 +12,20 @@ namespace faultrig {
 
 class SkippedInput {
  public:
+  // How the skipped input could affect the verdict.
   enum class Risk : std::uint8_t {
     hides_anomaly,     // a violation in the rest still stands
     explains_anomaly,  // it may also have caused what looks like a violation, as a write can
   };
 
-  // `what` is a plural noun phrase: "conditions of transactions". `line` is 0 if there is none.
+  // Counts one skipped item. `what` is a plural noun phrase: "conditions of transactions". `line`
+  // is 0 if there is none.
   void add(const std::string& what, std::int64_t line, Risk risk = Risk::hides_anomaly);
-  // Adds other counts. `file` names their source if that is one of several, and is else empty.
+  // Adds the counts of `other`. `file` names their source if there are several, and is otherwise
+  // empty.
   void merge(const SkippedInput& other, const std::string& file);
 
-  // Why the verdict on the rest does not hold for the whole; empty if it does.
+  // Returns the reasons why the verdict may not hold for the whole file; empty if it holds.
   std::vector<std::string> doubts(bool found_violation) const;
 
  private:

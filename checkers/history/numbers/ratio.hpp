@@ -1,5 +1,4 @@
-// Ratios, as Clojure writes them where a division leaves a rest: 1/3. And what all numbers can do,
-// ratios among them: they are written and compared.
+// Parses Clojure's ratios, such as 1/3, and prints and compares exact numbers of any kind.
 //
 // Cost: quadratic in the digits, which are therefore limited.
 #pragma once
@@ -16,12 +15,13 @@ namespace faultrig {
 
 constexpr std::size_t maximum_ratio_digits = 1000;  // of numerator and denominator each
 
-// Both consist of digits, the numerator perhaps after a sign. Nothing when one of them does not or
-// is too long, or the denominator is 0. What a decimal or an integer holds becomes one.
+// Parses a ratio from two strings of digits; the numerator may have a sign. The result is an
+// integer or a decimal if possible. Returns nullopt if a part is malformed or too long, or the
+// denominator is 0.
 std::optional<Value> ratio_from(std::string_view numerator, std::string_view denominator);
 
-// Any number as JSON, which has no ratios: they get so many digits that ratios which differ go on
-// differing.
+// Formats a number as JSON. A ratio becomes a decimal with enough digits to keep different ratios
+// distinct.
 std::string to_text(const ExactNumber& number);
 
 std::strong_ordering compare(const ExactNumber& a, const ExactNumber& b);

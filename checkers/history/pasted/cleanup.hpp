@@ -11,20 +11,18 @@
 
 namespace faultrig {
 
-// Characters that web pages, mail programs and terminals put in place of plain ones, or among them:
+// Undoes the character substitutions of web pages, mail programs and terminals:
 //
-//   hard and wide blanks (U+00A0 ...)       become blanks
-//   typographic quotes, minus, hyphens      become ' " and -, and so do &quot; and its like
-//   marks nobody sees, colours (ESC [32m)   are taken out
+//   nonbreaking and wide spaces (U+00A0 ...)    become spaces
+//   typographic quotes, minus signs, hyphens    become ' " and -, as do entities like &quot;
+//   invisible marks, colors (ESC [32m)          are removed
 //
-// Texts within plain quotes are values and stay as they are. Only where hard blanks stand between
-// the values too, so that a page has made them, are those of values blanks again. Cost: linear; a
-// text without any such character is not copied.
-
-// `text`, or what is put into `storage`. Lines keep their numbers.
+// Quoted strings are values and stay unchanged, except that their nonbreaking spaces are replaced
+// if such spaces also occur between values. Line numbers are preserved. Returns `text` itself if
+// nothing changes, and otherwise a view of `storage`. Cost: linear.
 std::string_view plain_characters(std::string_view text, std::string& storage);
 
-// What tools put before each line that they show:
+// Returns the text without the prefixes that tools put before each line:
 //
 //   > ...                                   quoted in a mail or an issue
 //   run.log:12:...   12  ...                grep -n, cat -n, editors
@@ -33,27 +31,24 @@ std::string_view plain_characters(std::string_view text, std::string& storage);
 //   May  1 10:00:00 host tester[12]: ...    journalctl, syslog
 //   [INFO] ...   INFO tester - ...          loggers
 //
-// Something is such a prefix when most lines have one of its kind, and not where the history itself
-// begins. Cost: linear for each kind.
-
-// The same lines without them.
+// A prefix is removed only if most lines have one of its kind, and it is not part of the history
+// itself. Cost: linear for each kind.
 std::string without_line_prefixes(std::string_view text);
 
-// Lines that stand for others which somebody left out when pasting a history:
+// Returns the ascending numbers, from 1, of the lines that mark an omission in a pasted history:
 //
 //   ...      [...]      ;; 12 lines omitted      (snip)      | ... | ... |
 //
-// What stood there nobody knows, so a verdict on the events around such a line would be a guess.
-// The rest of a stack trace ("... 12 more") is none. A line with NUL bytes counts too, unless it is
-// the first or the last. Cost: linear.
-
-// Counting from 1, in order.
+// A verdict on the events around such a line would be a guess. The end of a stack trace ("... 12
+// more") does not count. A line with NUL bytes does, unless it is the first or the last. Cost:
+// linear.
 std::vector<std::int64_t> lines_left_out(std::string_view text);
 
-// The text with blank lines in these places.
+// Returns the text with the given lines blanked.
 std::string without_lines(std::string_view text, const std::vector<std::int64_t>& lines);
 
-// Adds a reading that leaves every verdict open where one of these lines stands among the events.
+// Marks the history so that any verdict is unknown, if one of these omission lines lies between its
+// events.
 void doubt_what_was_left_out(const std::vector<std::int64_t>& lines, History& history);
 
 }  // namespace faultrig

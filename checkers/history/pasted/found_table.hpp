@@ -4,9 +4,9 @@
 //   process,type,f,value          one event a row: type is invoke, ok, fail or info
 //   client,op,key,value,start,end one operation a row
 //
-// Cells are numbers, true, false, nil (also null, None and an empty cell), lists, else text; a cell
-// with a separator or a line break in it stands in quotes. What could be read in two ways is
-// refused. Cost: linear.
+// A cell is a number, true, false, nil (also null, None or empty), a list, or otherwise a string. A
+// cell that contains a separator or a line break must be quoted. Ambiguous input is rejected. Cost:
+// linear.
 #pragma once
 
 #include <optional>
@@ -22,13 +22,15 @@ inline constexpr std::string_view columns_wanted =
     "a table of events needs the columns process, type (invoke, ok, fail, info), f and value; a "
     "table of operations needs client, op, value, start and end";
 
-// The rows as maps; nothing where no line names columns of a history. Throws HistoryError.
+// Returns the rows of the table as maps, or nullopt if no line is the header of a history. Throws
+// HistoryError.
 std::optional<std::vector<FoundMap>> find_table(std::string_view text, const std::string& source);
 
-// Whether the header of such a table comes before the first brace. Its cells may hold maps.
+// Returns whether the header of a history table comes before the first brace. Its cells may hold
+// maps.
 bool begins_with_table(std::string_view text);
 
-// Whether the text is a table of events that does not name its columns.
+// Returns whether the text is a table of events without a header.
 bool is_table_without_names(std::string_view text);
 
 }  // namespace faultrig

@@ -11,7 +11,7 @@
 
 namespace faultrig {
 
-// Lines at which another history may begin in one text:
+// A line at which another history may begin within one text:
 //
 //   INFO [...] jepsen.core Running test:      the console of several tests
 //   ==> run2/history.txt <==                  files put together by head or tail
@@ -19,40 +19,36 @@ namespace faultrig {
 //   check linearizable model=register         the head of a drawing, behind another one
 //   Second run, with partitions:              a title that speaks of a run, a test, a seed ...
 //   ```                                       a second fence: of the same run, or not
-//
-// Cost: linear.
-
 struct HistoryMark {
   std::int64_t line = 0;
-  std::string name;      // what it calls the history; empty when it does not say
-  bool is_sure = false;  // what follows belongs to another history than what stands before
+  std::string name;      // the history's name, if the line gives one
+  bool is_sure = false;  // a new history certainly begins here
 };
 
+// Returns all lines at which another history may begin. Cost: linear.
 std::vector<HistoryMark> marks_in(std::string_view text);
 
-// The last one between two lines, a sure one before others; nullptr where there is none.
+// Returns the last mark between two lines, preferring certain ones; nullptr if there is none.
 const HistoryMark* mark_between(const std::vector<HistoryMark>& marks, std::int64_t after,
                                 std::int64_t before);
 
-// Says so where one history cannot be told from two.
+// The error message for an ambiguous boundary.
 inline constexpr std::string_view one_or_two =
     "it is unclear whether a second history begins here; put each history in its own file";
 
-// What stands from line `begin` on and before `end`, behind as many empty lines as stood there.
-// Lines count from 1; `end` 0: to the end.
+// Returns the lines [begin, end), preceded by empty lines that preserve their numbers. Lines count
+// from 1, and an `end` of 0 means the end of the text.
 std::string part_of(std::string_view text, std::int64_t begin, std::int64_t end);
 
-// Whether events that were found in one text belong to one history or to several. An index tells it
-// for sure: it grows through one history, and another begins where it starts again. So do times
-// that start again for the same process. Where there is neither, the text between the events tells,
-// and where that may mean both, nobody guesses. Cost: linear.
-
+// The start of one history among the events found in a text.
 struct HistoryBeginning {
-  std::size_t event = 0;  // the first one
+  std::size_t event = 0;  // the index of its first event
   std::string name;       // from the mark before it; may be empty
 };
 
-// At least one. Throws HistoryError where one history cannot be told from two.
+// Splits the events into one or more histories. A new one begins where the indices restart, or the
+// times of one process do. Without either, the marks between the events decide. Throws HistoryError
+// if they are ambiguous. Cost: linear.
 std::vector<HistoryBeginning> beginnings_in(const std::vector<FoundMap>& events,
                                             const std::vector<HistoryMark>& marks,
                                             const std::string& source);

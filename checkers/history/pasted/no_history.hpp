@@ -7,10 +7,12 @@
 
 namespace faultrig {
 
-// "this is Jepsen's result, and no history; ..."
+// Returns an error message that says what the text seems to be instead, such as Jepsen's results
+// file.
 std::string why_no_history(std::string_view text);
 
-// The same of a file that is no text, by its first bytes; empty for others.
+// Returns a description of a binary file, recognized by its first bytes; empty for any other
+// content.
 std::string_view name_of_binary(std::string_view content);
 
 }  // namespace faultrig

@@ -31,19 +31,16 @@
 
 namespace faultrig {
 
-// Answers that somebody put together by hand, or that Elle shows, stand in any order; each has the
-// index that the history gave it. Where there are questions too, a file out of order is a mistake.
-// Cost: n log n.
-
-// Puts answers in the order of their indices, where each has one of its own and the times say
-// nothing else.
+// Sorts completions by index, if each has a unique one and the times do not disagree. Completions
+// that were collected by hand or printed by Elle may come in any order, whereas a file that also
+// has invocations must be in order. Cost: O(n log n).
 void order_by_index(std::vector<FoundMap>& events, const std::string& source,
                     std::vector<std::string>& warnings);
 
 // Elle names one transaction in every cycle that it is part of.
 void drop_repeated(std::vector<FoundMap>& events);
 
-// Finds the lines of a line-based history, among others and behind whatever stands before them:
+// The lines of a line-based history, without their prefixes and the surrounding text:
 //
 //   3  :invoke  :cas  [2 4]            Jepsen's history.txt
 //   INFO  jepsen.util - 3 :invoke ...  its console of 2014
@@ -51,16 +48,14 @@ void drop_repeated(std::vector<FoundMap>& events);
 //   p0  |---write 1---|                a drawing
 //   r(1,5,0,3)   r 1 5   [x:=5]        sessions
 //
-// What looks like an operation of such a format and is none stays, for the reader to refuse. Cost:
-// linear.
-
+// A malformed line that resembles an operation is kept, so that the parser rejects it.
 struct FoundLines {
   HistoryFormat format = HistoryFormat::jepsen_log;
   std::string text;                 // all other lines are empty
-  std::vector<std::int64_t> lines;  // that tell of operations
+  std::vector<std::int64_t> lines;  // the numbers of the lines with operations
 };
 
-// Nothing where there are none.
+// Extracts a line-based history. Returns nullopt if there is none. Cost: linear.
 std::optional<FoundLines> find_lines(std::string_view text);
 
 namespace {

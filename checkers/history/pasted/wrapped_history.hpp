@@ -1,13 +1,12 @@
-// Histories among other text: in a Markdown fence or a mail, behind titles, in source code, behind
-// what loggers and containers put before each line, several in one file. This is the one place that
-// takes all of that off, for all formats.
+// Extracts histories of any format from surrounding text: a Markdown fence, a mail, titles, source
+// code, or the line prefixes of loggers and containers. One file may hold several.
 //
-//   found_maps.hpp     events and records that are maps
-//   found_table.hpp    tables
-//   wrapped_history.cpp    formats with an operation a line, drawings, sessions
-//   history_boundaries.hpp     one history or several
+//   found_maps.hpp           events and records that are maps
+//   found_table.hpp          tables
+//   wrapped_history.cpp      line-based formats, drawings and sessions
+//   history_boundaries.hpp   where each history begins
 //
-// A text that holds nothing but its history never gets here. Cost: linear, a few times over.
+// A text that holds nothing but its history never gets here. Cost: a few linear passes.
 #pragma once
 
 #include <optional>
@@ -19,17 +18,18 @@
 
 namespace faultrig {
 
-// `refusal`: why the text as it is could not be read, if anybody tried. Throws HistoryError: the
-// refusal of whoever got furthest, or what the text is instead of a history.
+// Returns the histories embedded in the text. `refusal` is the error from parsing the text as it
+// is, if that was tried. Throws HistoryError with the error of the parser that got furthest, or
+// with what the text seems to be instead.
 std::vector<AnyHistory> read_wrapped(std::string_view text, const std::string& source,
                                      const ReadOptions& options,
                                      std::optional<HistoryError> refusal);
 
-// Whether a text that can be read as one history may hold several: by what stands between events,
-// or since times in it go back.
+// Returns whether a text that parsed as one history may really hold several, given the text between
+// its events or times that go back.
 bool may_hold_several(std::string_view text, const AnyHistory& read);
 
-// Reads a table as --format csv asks.
+// Parses the text as a table, for `--format csv`.
 void read_table(std::string_view text, const std::string& source, const ReadOptions& options,
                 AnyHistory& result);
 

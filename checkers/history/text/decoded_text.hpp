@@ -1,8 +1,7 @@
-// The text of a file, however it was saved: gzip is unpacked, UTF-16 and UTF-32 become UTF-8, a
-// byte-order mark is taken off, and lines that end in a carriage return alone get a line feed.
-// Whatever is read passes here first, before anybody looks for a format. Packed files of other
-// kinds are named, with what unpacks them. DBCop's binary sessions become JSON. Cost: linear; a
-// text that is as it should be is not copied.
+// Decodes a file to UTF-8 text, before its format is detected. It unpacks gzip, converts UTF-16 and
+// UTF-32, removes a byte-order mark, and ends lines with a line feed where they have only a
+// carriage return. DBCop's binary sessions become JSON. For other archives, the error names the
+// tool that unpacks them. Cost: linear; a text that needs no decoding is not copied.
 #pragma once
 
 #include <cstddef>
@@ -14,15 +13,14 @@
 
 namespace faultrig {
 
-// A history needs more memory than it may take.
+// Thrown if a history exceeds the memory limit.
 struct HistoryTooLarge : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// `content` as UTF-8: a part of it where it is that already, else what is put into `storage`, and
-// the result lives as long as both. `source` names the file in messages. Throws HistoryError when
-// the content is damaged or of a kind that is not read, HistoryTooLarge when the text would take
-// more than `most_bytes`.
+// Returns `content` as UTF-8. The result is a view of `content` or of `storage`. `source` names the
+// file in messages. Throws HistoryError if the content is damaged or unsupported, and
+// HistoryTooLarge if the text would exceed `most_bytes`.
 std::string_view decoded_text(std::string_view content, std::string& storage,
                               const std::string& source, std::size_t most_bytes,
                               std::vector<std::string>& warnings);

@@ -1,4 +1,4 @@
-// What the single words of EDN mean: numbers, characters, escapes in strings.
+// Parses single EDN tokens: numbers, characters, and escapes in strings.
 #pragma once
 
 #include <cstddef>
@@ -10,14 +10,15 @@
 
 namespace faultrig {
 
-// `12`, `-3N`, `0.1M`, `1e9`, `1/3`, `0x1F`; nothing when the word is no number.
+// Parses a number like `12`, `-3N`, `0.1M`, `1e9`, `1/3` or `0x1F`. Returns nullopt for any other
+// token.
 std::optional<Value> edn_number(std::string_view word);
 
-// A character without its backslash: `a`, `newline`, `u0041`.
+// Decodes a character literal, given without its backslash: `a`, `newline`, `u0041`.
 std::string edn_character(std::string_view name);
 
-// Appends what the escape at the beginning of `text` stands for (`text` begins behind the
-// backslash, and is not empty). Returns its length; 0 when it is no such.
+// Decodes one escape and appends it to `out`. `text` starts after the backslash and must not be
+// empty. Returns the number of bytes consumed, or 0 if the escape is invalid.
 std::size_t append_edn_escape(std::string_view text, std::string& out);
 
 }  // namespace faultrig

@@ -1,11 +1,11 @@
-// Maps as Python and JavaScript print them, and as people type JSON:
+// A lenient JSON parser, for maps as Python and JavaScript print them and as people type them:
 //
 //   {'process': 0, 'value': None, 'ok': True}     {process: 0, type: 'invoke', value: [1, 2,],}
-//   (1, 2) and {1, 2}                             lists; that of a set is in order
-//   deque([1, 2])  Decimal('0.5')                 what stands in the brackets
+//   (1, 2) and {1, 2}                             lists; a set is sorted
+//   deque([1, 2])  Decimal('0.5')                 the value in the parentheses
 //   // and # and /* */                            comments
 //
-// What is strict JSON means the same here. Cost: linear.
+// Strict JSON has its usual meaning. Cost: linear.
 #pragma once
 
 #include <cstddef>
@@ -15,8 +15,8 @@
 
 namespace faultrig {
 
-// The value at the beginning of `text`; `end` is where it ends. Nested at most 64 deep. Throws
-// JsonError.
+// Parses the value at the start of `text`, nested at most 64 deep, and sets `end` to the offset
+// after it. Throws JsonError.
 Value read_loose_json(std::string_view text, std::size_t& end);
 
 }  // namespace faultrig

@@ -1,8 +1,8 @@
-// Reads the JSON that programs mostly print, in one pass and without a library: texts of ASCII,
-// whole numbers of at most 18 digits, lists and objects nested at most 8 deep.
+// A fast one-pass parser for "plain" JSON, the subset that programs mostly print: ASCII strings,
+// integers of at most 18 digits, and lists and objects nested at most 8 deep.
 //
-// Every member returns false as soon as the text is anything else, right or wrong, and must not be
-// used after that: the JSON reader (json.hpp) then decides about the whole text.
+// A method returns false on anything else, whether valid JSON or not. The scanner must not be used
+// after that, and the full parser (json.hpp) takes over the whole text.
 #pragma once
 
 #include <cstddef>
@@ -20,12 +20,13 @@ class PlainScanner {
  public:
   explicit PlainScanner(std::string_view text) : at_(text.data()), end_(at_ + text.size()) {}
 
+  // Parses a value of any type.
   bool any(Value& out, int depth = 0);
-  // What follows decides whether the number ends here: `1.5` and `1e3` fail there.
+  // Parses an integer. It stops inside `1.5` or `1e3`, so that the caller fails on the next token.
   bool integer(std::int64_t& out) {
     const bool negative = take('-');
     const char* const begin = at_;
-    const char* at = begin;  // in a register, which a member is not
+    const char* at = begin;  // a local can stay in a register, unlike a member
     std::int64_t number = 0;
     while (at != end_ && *at >= '0' && *at <= '9') {
       if (at - begin == maximum_digits) return false;
@@ -37,21 +38,23 @@ class PlainScanner {
     out = negative ? -number : number;
     return true;
   }
-  // Without escapes; valid as long as the text is.
+  // Parses a string without escapes. `out` points into the text.
   bool string(std::string_view& out) {
     if (!take('"')) return false;
     out = plain_run();
     return take('"');
   }
-  // With the usual escapes.
+  // Parses a string that may have the usual escapes.
   bool string(std::string& out);
 
+  // Consumes the next character if it is `expected`.
   bool take(char expected) {
     if (at_ == end_ || *at_ != expected) return false;
     ++at_;
     return true;
   }
-  // A text that is known when the program is compiled, so that it is compared as a few numbers.
+  // Consumes a string literal if it comes next. Its length is constant, so the comparison takes a
+  // few integer operations.
   template <std::size_t size>
   [[gnu::always_inline]] bool take_text(const char (&expected)[size]) {
     constexpr std::size_t length = size - 1;
@@ -80,7 +83,7 @@ class PlainScanner {
   bool map(Value& out, int depth);
   bool word(std::string_view expected);
   bool escaped(std::string& out);
-  // As far as characters stand for themselves.
+  // Consumes printable ASCII up to the next quote or backslash.
   std::string_view plain_run() {
     const char* const begin = at_;
     while (at_ != end_ && *at_ != '"' && *at_ != '\\') {
@@ -93,15 +96,14 @@ class PlainScanner {
 
   const char* at_;
   const char* end_;
-  Value::List items_;  // of the lists that are open, one after the other
+  Value::List items_;  // a stack of the items of the unfinished lists
 };
 
-// Whether the whole text is plain; `out` is its value then.
+// Parses the whole text into `out`. Returns false if it is not plain JSON.
 bool read_plain_json(std::string_view text, Value& out);
 
-// Lists of exactly their size, for readers that do not know it before the last element.
-
-// Moves the elements from `begin` on out of `open`, which keeps its memory for the next list.
+// Moves the elements from `begin` on out of a parser's stack, into a list of exactly that size.
+// `open` keeps its capacity for the next list.
 inline Value::List take_from(Value::List& open, std::size_t begin) {
   const auto first = open.begin() + static_cast<std::ptrdiff_t>(begin);
   Value::List items(std::make_move_iterator(first), std::make_move_iterator(open.end()));
