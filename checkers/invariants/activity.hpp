@@ -1,6 +1,8 @@
-// Vacuity: a run in which no read ever succeeded proves nothing about reads. Unknown, with the
-// gaps as Inactivity, when the history is empty, when some kind of operation that was invoked or
-// is required never succeeded, or when nothing was shown (shown.hpp). Cost: linear.
+// Guards against vacuous passes: a run in which no read succeeded proves nothing about reads.
+//
+// The verdict is unknown if the history is empty, if a kind of operation that was invoked or is
+// required never succeeded, or if no response could have revealed a violation (shown.hpp). Its
+// evidence, an Inactivity, lists what is missing. Cost: linear.
 #pragma once
 
 #include <memory>
@@ -15,7 +17,7 @@ class ActivityChecker final : public Checker {
  public:
   static constexpr const char* verdict_name = "activity";
 
-  // Kinds (`f`) that must succeed even if the history never invokes them.
+  // `required` lists the operations (`f`) that must succeed even if the history never invokes them.
   explicit ActivityChecker(std::vector<std::string> required = {});
   std::string name() const override { return verdict_name; }
   Verdict check(const History& history, const CheckBudget& budget) const override;
@@ -25,14 +27,15 @@ class ActivityChecker final : public Checker {
   std::vector<std::string> required_;
 };
 
-// For histories that are there to be checked as they are: some kinds of operation may never have
-// succeeded, as long as something was shown.
+// Returns a lenient ActivityChecker for existing history files. It only requires that some response
+// could have revealed a violation, even if other kinds of operation never succeeded.
 std::unique_ptr<Checker> make_shown_checker();
 
-// The subject of an unknown verdict that no longer or gentler run would change.
+// The WhyUnknown::subject of an unknown verdict that no longer or gentler run would change.
 inline constexpr const char* unchecked_subject = "no checker";
 
-// The same checker, whose verdict has this gap besides and is never valid.
+// Wraps a checker so that its verdict is never valid, and also lists `gap` as something that was
+// not tested.
 std::unique_ptr<Checker> with_gap(std::unique_ptr<Checker> checker, std::string gap);
 
 }  // namespace faultrig

@@ -9,21 +9,7 @@
 
 namespace faultrig {
 
-// What an application promises for requests with an idempotency key: each that it accepts takes
-// effect, and does so once, however often the client sends it.
-//
-// Operations: add of an element, where equal elements are attempts of one request; read -> a list
-// with an element for each effect.
-//   duplicated             a read shows an element twice
-//   concurrent-duplicate   the same, and its attempts were sent at the same time
-//   lost                   the last final read lacks an acknowledged element
-//   stalled                the same, and nothing that was sent after some point has arrived
-//   late                   the same at a stated deadline, while elements were still arriving
-//   applied-but-rejected   a read shows an element although every attempt failed definitely
-// Elements that a read shows before any client sent them are ignored, since an application may have
-// data of its own. Nothing counts as missing if the reads look like one page of a longer list.
-// Cost: linear in the sizes of the reads, times a logarithm.
-
+// The names of the checks and of one finding, as verdicts give them.
 inline constexpr const char* exactly_once_check = "exactly-once";
 inline constexpr const char* delivery_check = "delivery";
 inline constexpr const char* concurrent_duplicate = "concurrent-duplicate";
@@ -40,8 +26,9 @@ inline constexpr const char* no_effect_seen =
     "no read returned anything that a client had sent; check `client.add`, `client.read`, "
     "`client.answer` and the workers with faultrig try";
 
+// The options of the exactly-once checker.
 struct EffectRules {
-  bool at_least_once = false;  // the check is then called `delivery`
+  bool at_least_once = false;  // allows duplicates; the check is then called `delivery`
   // The deadline, from the first final read on. Without one, an element is missing only when no
   // element has arrived for `max_redelivery_time`.
   std::optional<Duration> within = {};
@@ -50,20 +37,33 @@ struct EffectRules {
   bool merged_reads = false;  // reads return each element once, so duplicates cannot be checked
 };
 
+// Returns a checker for requests with an idempotency key: each accepted request takes effect
+// exactly once, however often the client sends it.
+//
+// Operations: add of an element, where equal elements are attempts of one request; read -> a list
+// with an element for each effect.
+//   duplicated             a read shows an element twice
+//   concurrent-duplicate   the same, and its attempts were sent at the same time
+//   lost                   the last final read lacks an acknowledged element
+//   stalled                the same, and nothing that was sent after some point has arrived
+//   late                   the same at a stated deadline, while elements were still arriving
+//   applied-but-rejected   a read shows an element although every attempt failed definitely
+// Elements that a read shows before any client sent them are ignored, since an application may have
+// data of its own. Nothing counts as missing if the reads look like one page of a longer list.
+// Cost: linear in the sizes of the reads, times a logarithm.
 std::unique_ptr<Checker> make_exactly_once_checker(EffectRules rules);
 
-// Bounded staleness, as of a cache: a read may return a value that was replaced, but only for a
-// stated time after the newer write was acknowledged.
+inline constexpr const char* freshness_check = "freshness";
+
+// Returns a checker of bounded staleness, as for a cache: a read may return an overwritten value,
+// but only for `max_staleness` after the newer write was acknowledged.
 //
-// Operations, on each key: write of a value that no other write has; read -> a value, or nil.
+// Operations, on each key: write of a unique value; read -> a value, or nil.
 //   stale        the value's write had completed before another began, and that one had been
 //                acknowledged for longer than the limit when the read began
 //   unexpected   only a write that failed has the value
 // A write whose outcome is unknown may take effect at any time until its value is first read. A
-// value that no write has begun to write is what the key had at first. Cost: O(n log n).
-
-inline constexpr const char* freshness_check = "freshness";
-
+// value that no write has begun to write counts as the key's initial value. Cost: O(n log n).
 std::unique_ptr<Checker> make_freshness_checker(Duration max_staleness);
 
 }  // namespace faultrig

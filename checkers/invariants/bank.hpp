@@ -1,14 +1,14 @@
-// A bank in which money only moves: every read of all accounts has the same total, names no account
-// that there is not, and (unless accounts may be overdrawn) shows none below 0. An account that a
-// read does not name holds nothing.
+// Checks a bank in which money only moves between accounts. Every successful read must have the
+// same total, name no unknown account, and show no negative balance unless overdrafts are allowed.
+// An account that a read omits counts as 0.
+//
+// Snapshots may be stale, so this cannot detect errors that preserve the total, such as a lost or
+// duplicated transfer. The verdict is unknown if all reads are equal although some began after an
+// acknowledged transfer, since nothing then shows that the bank works. It is also unknown if a
+// deposit or withdrawal may have changed the total.
 //
 // Source: Jepsen's bank workload (jepsen.tests.bank), after Kingsbury's tests of Galera and
-// CockroachDB. What it cannot see: a bank that is wrong in a way that keeps the total, such as a
-// transfer that is lost or done twice as a whole: snapshots may be old, so nothing proves it. But
-// where all reads show the same, though some began after an acknowledged transfer, none shows that
-// the bank does anything, and the verdict is unknown. Reads that are not ok prove nothing. A
-// history in which money comes in or goes out (an ok or unknown deposit or withdraw) is unknown:
-// its total is no constant. Cost: linear in the operations and in the accounts of the reads.
+// CockroachDB. Cost: linear in the operations and in the accounts of the reads.
 #pragma once
 
 #include <cstdint>
@@ -21,11 +21,11 @@ namespace faultrig {
 
 struct BankRules {
   std::int64_t total = 100;
-  std::vector<std::string> accounts = {};  // empty: any name will do
+  std::vector<std::string> accounts = {};  // the valid account names; empty allows any
   bool may_overdraw = false;
 };
 
-// Whether a read may return these balances. Requires the accounts of the rules in order.
+// Returns whether a read may return these balances. `rules.accounts` must be sorted.
 bool are_possible_balances(const BankRules& rules, const Value& balances);
 
 class BankChecker final : public Checker {
@@ -36,7 +36,7 @@ class BankChecker final : public Checker {
   const BankRules& rules() const { return rules_; }
 
  private:
-  BankRules rules_;  // accounts in order
+  BankRules rules_;  // its accounts are sorted
 };
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// Tells a list that is cut off at a page size from one that has lost elements.
+// Distinguishes a list that was truncated at a page size from one that has lost elements.
 //
 // Operations: add of an element; read -> a list. The history cannot prove either case, so this only
 // decides when a loss is too doubtful to report.
@@ -12,12 +12,14 @@
 
 namespace faultrig {
 
-// Why the acknowledged elements that `last_read` lacks may be on another page; empty if it lacks
-// none, or if a page does not explain them. `is_growing`: new elements have just arrived.
+// Returns why the acknowledged elements missing from `last_read` may be on another page; empty if
+// none are missing, or pagination does not explain them. `is_growing` means that new elements have
+// just arrived.
 std::string why_list_seems_capped(const History& history, const Operation& last_read,
                                   bool is_growing);
 
-// The verdict of `set_checker`, but unknown if all that it finds may be due to a capped list.
+// Wraps `set_checker` so that its verdict is unknown if pagination could explain all of its
+// findings.
 std::unique_ptr<Checker> allowing_for_pages(std::unique_ptr<Checker> set_checker);
 
 }  // namespace faultrig

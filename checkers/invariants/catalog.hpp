@@ -1,4 +1,4 @@
-// The checkers of this room by name: the table behind `faultrig check --checker NAME`. Cost: none.
+// Looks up the invariant checkers by name, for `faultrig check --checker NAME`.
 #pragma once
 
 #include <memory>
@@ -10,11 +10,11 @@
 
 namespace faultrig {
 
-// How much a system promises, where a checker can be held to more or less.
+// The guarantee to check against, for checkers that support more than one.
 enum class Promise {
-  customary,     // what the checker's source asks for
-  eventual,      // what was acknowledged shows up in the end, in final reads
-  linearizable,  // what was acknowledged shows up in every read that begins later
+  customary,     // the checker's default, as in the work that it is based on
+  eventual,      // acknowledged writes must appear in the final reads
+  linearizable,  // acknowledged writes must appear in every read that begins later
 };
 
 struct InvariantDescription {
@@ -24,7 +24,7 @@ struct InvariantDescription {
 
 const std::vector<InvariantDescription>& invariant_catalog();
 
-// nullptr for a name that is not in the catalogue. '_' stands for '-' too.
+// Returns the checker with this name, or nullptr if there is none. '_' may be written for '-'.
 std::unique_ptr<Checker> make_invariant_checker(std::string_view name,
                                                 Promise promise = Promise::customary);
 

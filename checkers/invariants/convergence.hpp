@@ -8,59 +8,57 @@
 
 namespace faultrig {
 
-// Eventual consistency: when nobody writes any more and replicas had time, all of them show the
-// same. Among the final reads of a key that begin after its last mutation has ended, all show one
-// value; lists are compared as sets.
+// Returns a checker of convergence: all final reads of a key that begin after its last mutation has
+// ended must return the same value. Lists are compared as sets. It does not check which value that
+// is.
 //
-// Operations: reads (read, get) with input "final" and final_read; everything else mutates. What
-// has failed never happened. An unknown mutation may take effect between two final reads, and
-// whoever is asked later then shows it: the values and elements that it would bring are left out of
-// the comparison, and a key whose unknown mutation may remove something from a set, or do what is
-// not known here, is not checked. Two values of which no unknown mutation could bring either are a
-// disagreement, whatever the unknown ones do. What all show is no matter of this checker.
+// Final reads are final_read, and read or get with the input "final". Operations other than reads
+// are mutations, and failed ones are ignored. A mutation with an unknown outcome may take effect
+// between two final reads, so the values and elements that it would write are left out of the
+// comparison. A key is not checked if such a mutation may remove from a set, or is of an unknown
+// kind. Two different values that no such mutation could have written are always a violation.
 //
-// Source: Vogels, "Eventually Consistent" (CACM 2009). Cost: O(n log n) in the values shown.
-
+// Source: Vogels, "Eventually Consistent" (CACM 2009). Cost: O(n log n) in the values read.
 std::unique_ptr<Checker> make_convergence_checker();
 
-// Sets that were added to from everywhere, after everything has come together: every acknowledged
-// element is in every final read of its set, and nothing is there that nobody has added.
-//
-// Operations: add (value: the element, added once in a history), read and final_read (value: a
-// list), delete (empties the set of its key). Only final reads are checked; what an earlier one
-// shows may be old. An element is owed when its add was ok and no deletion may have come after it:
-// each that did not fail ended, ok, before the add began. Cost: linear in the elements shown.
-//
-// Source: the shopping cart of DeCandia et al., "Dynamo" (SOSP 2007), section 2.3; Jepsen, set.
-// Implemented in cart.cpp.
-
+// The `f` of a read that is made after healing, when replicas have had time to converge.
 inline constexpr const char* final_read = "final_read";
 
+// Checks replicated sets after convergence: every acknowledged element is in every final read of
+// its set, and no element appears that was never added.
+//
+// Operations: add of a unique element; read and final_read -> a list; delete, which empties the set
+// of its key. Only final reads are checked, since earlier ones may be stale. An element must be
+// present if its add was ok, and every delete that did not fail was acknowledged before the add
+// began.
+//
+// Source: the shopping cart of DeCandia et al., "Dynamo" (SOSP 2007), section 2.3; Jepsen's set
+// checker. Cost: linear in the elements read. Implemented in cart.cpp.
 class CartChecker final : public Checker {
  public:
   std::string name() const override { return "cart"; }
   Verdict check(const History& history, const CheckBudget& budget) const override;
 };
 
-// Deleted stays deleted: registers that are written and deleted, and values that come back.
-//
-// Operations: write (put), delete, read (get); nil is no value. A read may show no value of which
-// every write had ended, ok, before a deletion began that was acknowledged before the read began; a
-// write that is unknown, or overlaps the deletion or comes after it, explains its value. Nor may it
-// show a value that had been written by then, and that an earlier read did not find; but an unknown
-// deletion may just have reached the one who was asked first. Nor one that nobody wrote. And it
-// finds something where a write was acknowledged before it began, and nobody has tried to delete
-// the key; with `linearizable`, nobody since that write began. Eventual (the default) checks final
-// reads only: what replicas show before that may be old. With `linearizable` every read is checked,
-// and an unknown deletion is done once it was seen.
-//
-// Source: scylla#8970; Riak, deletions and tombstones. Cost: O(n log n).
-// Implemented in deleted.cpp.
-
 struct DeletedOptions {
+  // If true, every read is checked, and a delete with an unknown outcome counts as done once a read
+  // has observed it. Otherwise only final reads are checked, since earlier ones may be stale.
   bool linearizable = false;
 };
 
+// Returns a checker that deleted values of registers do not come back.
+//
+// Operations: write (put), delete, and read (get), which returns nil for no value. A read must not:
+// - return a value whose writes were all acknowledged before a delete began, if that delete was
+//   acknowledged before the read began. A write that is indeterminate, overlaps the delete or
+//   follows it explains the value;
+// - return a value that had already been written when an earlier read found nothing, unless an
+//   indeterminate delete may have reached only the first replica;
+// - return a value that was never written;
+// - find nothing after a write was acknowledged, if no delete of the key was attempted (with
+//   `linearizable`: none since that write began).
+//
+// Source: scylla#8970; Riak's tombstones. Cost: O(n log n). Implemented in deleted.cpp.
 std::unique_ptr<Checker> make_deleted_checker(const DeletedOptions& options = {});
 
 }  // namespace faultrig

@@ -1,21 +1,19 @@
-// A counter, read by read: `add n` (also increment, decrement; nil is 1), `read` -> n. After
-// Jepsen's checker counter (jepsen/checker.clj), which knows no decrements, and Maelstrom's
-// g-counter and pn-counter, which judge final reads only.
+// Checks each read of a counter against its possible values. Operations: `add n` (also increment
+// and decrement; nil is 1) and `read` -> n. Based on Jepsen's counter checker (jepsen/checker.clj),
+// which has no decrements, and Maelstrom's g-counter and pn-counter, which check only final reads.
 //
-// A read must show the sum of
-//   the initial value, and every add that was acknowledged before the read began, and
-//   any choice of the adds that may or may not have counted by then: those in flight while it ran,
-//   and those of unknown outcome that had begun before it ended. Failed adds never count.
-// So it lies between the certain sum plus all negative ones, and plus all positive ones, of that
-// choice: outside is "out of bounds". Inside, where the choice is small, it must be one of the sums
-// that some choice gives, else it is "unreachable" (10 and an unknown add 5: 10 or 15, not 12).
-// With `eventual` an acknowledged add may be missing too, except from final reads (findings.hpp).
+// A read must return the initial value, plus every add acknowledged before it began, plus any
+// subset of the optional adds: those concurrent with it, and those with an unknown outcome that
+// began before it ended. Failed adds never count. A value below the smallest or above the largest
+// such sum is "out of bounds". If there are few optional adds, a value in between that no subset
+// gives is "unreachable": 10 and an indeterminate add of 5 give 10 or 15, but not 12. With
+// `eventual`, acknowledged adds are optional too, except for final reads (findings.hpp).
 //
-// Exact for each read alone; two reads that contradict each other within their bounds are left to
-// linearizability of model `counter` (jepsen-io/jepsen#303).
+// This is exact for each read alone. Two reads that contradict each other within their bounds are
+// left to the linearizability check of the model `counter` (jepsen-io/jepsen#303).
 //
-// Cost: linear in operations, a sort by completion, and for a read whose choice has c adds and
-// spans w numbers c * w / 64 steps where c <= 64 and w <= 4096, nothing beyond.
+// Cost: linear, plus a sort by completion. A read with c <= 64 optional adds whose sums span w <=
+// 4096 values takes c * w / 64 more steps; larger cases check only the bounds.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +25,7 @@ namespace faultrig {
 
 struct CounterBoundsOptions {
   std::int64_t initial = 0;
-  bool eventual = false;  // only final reads must show all that was acknowledged
+  bool eventual = false;  // only final reads must include all acknowledged adds
 };
 
 std::unique_ptr<Checker> make_counter_bounds_checker(const CounterBoundsOptions& options = {});

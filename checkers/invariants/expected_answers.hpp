@@ -7,16 +7,13 @@
 
 namespace faultrig {
 
-// Echoes: `echo v` is answered with v. After the checker of Maelstrom's workload echo.
-//   changed   an answer says something else     => invalid
-// Unknown when nothing was answered. Cost: linear.
-
+// Returns a checker that `echo v` returns v, as in Maelstrom's echo workload. Any other response is
+// reported as `changed`. The verdict is unknown if nothing was answered. Cost: linear.
 std::unique_ptr<Checker> make_echo_checker();
 
-// MapReduce must return the counts that a single process would compute. Operations: count, with a
-// text as input and a map of its words to their numbers as output. Nothing else is checked: a job
-// that failed has counted nothing. Cost: linear in the texts.
-
+// Returns a checker that MapReduce computes the same word counts as a single process. The operation
+// `count` takes a text and returns a map from words to counts. Failed jobs are ignored. Cost:
+// linear in the texts.
 std::unique_ptr<Checker> make_word_count_checker();
 
 }  // namespace faultrig

@@ -1,9 +1,9 @@
-// What the checkers of this room have in common: they look at one object after the other, name
-// single elements that are wrong, count the rest, and put it all in one verdict.
+// Shared parts of the invariant checkers. Each checker examines one key at a time, describes the
+// first few violations of each property, counts the rest, and combines them into one verdict.
 //
-// Invalid as soon as there is a finding; else unknown when something was left open (a history that
-// tests nothing, values of a wrong shape, a spent budget); else valid. Cost: a finding is put into
-// words only while it is among the first of its property.
+// The verdict is invalid if there is any finding. Otherwise it is unknown if something could not be
+// decided (a history that tests nothing, malformed values, an exhausted budget), and else valid.
+// Cost: only the findings that are kept are formatted.
 #pragma once
 
 #include <algorithm>
@@ -29,45 +29,46 @@ struct ObjectOperations {
   std::vector<const Operation*> operations;
 };
 
-// In order of key. Linear, and logarithmic in the number of keys.
+// Groups the operations by key, sorted by key. Cost: O(n log keys).
 std::vector<ObjectOperations> objects_of(const History& history);
 
-// "2.5 ms", "1.204 s".
+// Formats a duration: "2.5 ms", "1.204 s".
 std::string short_time(Duration duration);
-// "2.5 ms later"; "after that" where the history has no times.
+// Formats a delay as "2.5 ms later", or as "after that" if the operation's history has no times.
 std::string how_much_later(const Operation& told, Duration later);
-// The node that answered, else the process: "n3", "process 3".
+// Returns the operation's node, or its process if the node is unknown: "n3", "process 3".
 std::string who_answered(const Operation& operation);
-// "1 read", "3 reads".
+// Returns a count with its noun: "1 read", "3 reads".
 std::string count_of(std::uint64_t count, std::string_view noun);
 
-// Whether a read belongs to the final reads of its run, which come when faults are healed and
-// replicas had time to agree: its input is "final". What such a read says is the last word of the
-// node that answered it.
+// Returns whether this is a final read, which has the input "final". Final reads are made after
+// faults are healed and replicas have had time to converge, so they show a node's final state.
 bool is_final_read(const Operation& read);
 
-// A copy of a read whose output shows only `element`, as often as it does.
+// Returns a copy of a read whose output keeps only the occurrences of `element`.
 Operation projected_on(const Operation& read, const Value& element);
 
-// A finding in the making; members as in BrokenProperties::Finding.
+// The description of a finding and the operations that prove it. See BrokenProperties::Finding.
 struct Told {
   std::string words;
   std::vector<Operation> operations;
   std::string versions = {};
 };
 
+// Collects a checker's violations by property, such as "lost", and turns them into a verdict.
 class PropertyFindings {
  public:
   using Finding = BrokenProperties::Finding;
-  static constexpr std::size_t kept_of_each = 8;
+  static constexpr std::size_t kept_of_each = 8;  // findings described for each property
 
-  // One operation of a finding, by which all findings of the property are summed up: "all 1691 were
-  // acknowledged by n1 between 19.012 s and 31.998 s". It must outlive the findings.
+  // A representative operation of a finding, used to summarize all findings of a property: "all
+  // 1691 were acknowledged by n1 between 19.012 s and 31.998 s". It must outlive the findings.
   struct Mark {
     std::string_view what;       // "were acknowledged by"
     const Operation* operation;  // nullptr: none
   };
-  // `make` gives a Told, or a pair of its words and operations.
+  // Counts a violation of `property`. `make` is called only if the finding is kept, and returns a
+  // `Told` or a pair of text and operations.
   template <typename Make>
   void add(std::string_view property, const std::optional<Value>& key, Make make, Mark mark = {}) {
     Group& group = group_of(property);
@@ -75,14 +76,16 @@ class PropertyFindings {
     if (group.count++ >= kept_of_each) return;
     keep(group, key, make());
   }
-  // What the verdict cannot be sure of; the first few are told.
+  // Records a reason why the verdict cannot be valid, only unknown. The first few are reported.
   void leave_open(std::string reason);
+  // Declares that the reads in findings show only the relevant element (see `projected_on`).
   void reads_are_projected() { reads_are_projected_ = true; }
-  // See BrokenProperties::stands_alone_for.
+  // Declares that the operations of each finding fail `checker` on their own, so that reports can
+  // draw them as a test case.
   void stand_alone_for(std::string checker) { stand_alone_for_ = std::move(checker); }
 
   std::uint64_t count(std::string_view property) const;
-  // Findings in the order in which their property was first added.
+  // Builds the verdict. Findings appear in the order in which their property was first added.
   Verdict verdict(std::string checker, std::string procedure,
                   std::vector<std::pair<std::string, std::string>> statistics) &&;
 
@@ -93,16 +96,16 @@ class PropertyFindings {
     std::vector<Finding> kept;
     std::string_view mark;  // what the operations below have in common
     std::map<std::string, std::uint64_t> nodes;
-    const Operation* first = nullptr;  // by their answers
+    const Operation* first = nullptr;  // the first and last marked operations, by completion
     const Operation* last = nullptr;
   };
   static void take(Group& group, const Mark& mark);
   static std::uint64_t marked_in(const Group& group);
-  // "all 7 were acknowledged by n1 ...", or "3 of these 7 ...".
+  // Returns the summary of a group: "all 7 were acknowledged by n1 ...", or "3 of these 7 ...".
   static std::string marks_of(const Group& group);
   Group& group_of(std::string_view property);
   static void keep(Group& group, const std::optional<Value>& key, Told told);
-  // What checkers give that know of no versions.
+  // The overload for findings without versions.
   static void keep(Group& group, const std::optional<Value>& key,
                    std::pair<std::string, std::vector<Operation>> told) {
     keep(group, key, Told{std::move(told.first), std::move(told.second)});
@@ -115,16 +118,16 @@ class PropertyFindings {
   std::string stand_alone_for_;
 };
 
-// Numbers 0, 1, 2 ... for the elements of one object, so that what is known of each is a vector's
-// place. Small integers, which is what nearly every workload writes, are looked up in a table and
-// not hashed: the whole reads of a set look up many times more elements than there are operations.
-// Cost: constant a look-up; memory in proportion to the elements and the limit of the table.
-
+// Assigns dense numbers 0, 1, 2 ... to the elements of one object, for use as vector indices.
+//
+// Small integers, which nearly every workload writes, are looked up in a table without hashing,
+// because the reads of a set contain far more elements than there are operations. Cost: constant
+// for each lookup; memory is linear in the elements and the table's limit.
 class ElementNumbers {
  public:
   static constexpr std::uint32_t none = static_cast<std::uint32_t>(-1);
 
-  // Integers of [0, table_limit) are in the table, which grows up to that size as they come.
+  // Integers in [0, table_limit) use the table, which grows on demand.
   explicit ElementNumbers(std::size_t table_limit) : table_limit_(table_limit) {}
 
   std::uint32_t number_of(const Value& element) {

@@ -6,22 +6,23 @@
 //
 //   long fork   one read shows key a and not key b, another shows b and not a. Real time does not
 //               matter: no order of the two writes explains both reads
-//   unexpected  a read shows a value that nobody wrote to that key, whose write failed, or that
-//               nobody had begun to write
-//   misshapen   the answer to a transaction is no answer to it (history/micro_operation.hpp): what
-//               it says counts for nothing, and the verdict is unknown at best
-// A read may be as old as it likes, so a key that is never there proves nothing; but where no read
-// shows any key, though some began after an acknowledged write, the verdict is unknown. What a
-// transaction reads of a key that it writes itself is left out: it sees its own write, which says
-// nothing of the order of others. Reads and writes with unknown outcome: a read says nothing, a
-// write may show up or not. Jepsen compares reads of one group of keys, read by read; here every
-// pair of keys that were read together is compared, whatever else was read with them.
-// A key that is written more than once was there since the first of its writes, so reads that show
-// it or not can still be a fork; but forks of the later writes are not seen, so the verdict is
-// unknown at best. A key that nil is written to goes away again, and its absence says nothing.
+//   unexpected  a read shows a value that was never written to that key, whose write failed, or
+//               whose write had not begun
+//   misshapen   a response does not match its request (history/micro_operation.hpp). It is
+//               ignored, and the verdict is unknown at best
 //
-// Cost: linear in reads times the square of the keys that a read has (a few). Past the budget of
-// steps the verdict is unknown.
+// Reads may be arbitrarily stale, so a key that never appears proves nothing. But the verdict is
+// unknown if no read shows any key, although some began after an acknowledged write. A
+// transaction's reads of keys that it writes itself are ignored, as are indeterminate reads. An
+// indeterminate write may or may not appear. Jepsen compares reads of one fixed group of keys; this
+// compares every pair of keys that were read together.
+//
+// A key that is written several times exists from its first write on, so it can still show a fork.
+// Forks of its later writes go unnoticed, so the verdict is unknown at best. If nil is written to a
+// key, its absence proves nothing.
+//
+// Cost: linear in the reads, times the square of the few keys in a read. The verdict is unknown if
+// the step budget runs out.
 #pragma once
 
 #include <memory>

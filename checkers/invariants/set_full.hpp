@@ -1,5 +1,5 @@
-// A set that only grows, element by element: `add v` (also `broadcast v`), `read` -> all elements
-// as a list. After Jepsen's checker set-full (jepsen/checker.clj), its duplicate count mended.
+// Checks a grow-only set, element by element: `add v` (also `broadcast v`), `read` -> all elements
+// as a list. Based on Jepsen's set-full (jepsen/checker.clj), with its duplicate count corrected.
 //
 // An element is known from the instant at which its add was acknowledged, or the first read that
 // shows it ended, whichever is first. Successful reads decide, in order of invocation:
@@ -19,13 +19,13 @@
 // the last read that lacks it; 0 when there is none. An unknown add may show up or not, at any
 // time.
 //
-// What it cannot see: two reads, each showing what the other lacks, both concurrent with the adds
-// (linearizability of model `set` does). Checked where reads end a run: "lost" of a history that
-// was cut off in the middle may only mean "late".
+// It cannot detect two reads that each show what the other lacks, if both are concurrent with the
+// adds; linearizability with the model `set` does. The run should end with reads: in a truncated
+// history, "lost" may only mean "late".
 //
-// Cost: linear in operations plus the elements that all reads show together. Jepsen's walks all
-// elements for every read; here reads are walked backwards, and a run of "shown by every read from
-// here to the end" grows by one look-up for each element shown.
+// Cost: linear in the operations plus the total size of the reads. Jepsen visits all elements for
+// every read. This walks the reads backwards, and needs one lookup for each element read to track
+// which elements are in every read from there to the end.
 #pragma once
 
 #include <memory>
@@ -43,13 +43,12 @@ struct SetFullOptions {
 
 std::unique_ptr<Checker> make_set_full_checker(const SetFullOptions& options = {});
 
-// How long the elements of a set took until every read showed them, as figures of a verdict.
-// Implemented in until_visible.cpp.
-
-// How the names of these figures end: "median until visible".
+// The suffix of the statistics on how long elements took to appear in every read, as in "median
+// until visible".
 inline constexpr std::string_view until_visible = " until visible";
 
-// Adds the median, two percentiles and the worst to its statistics and times; nothing for none.
+// Adds the median, two percentiles and the maximum of `latencies` to the verdict's statistics and
+// times. Does nothing if there are none. Implemented in until_visible.cpp.
 void add_times_until_visible(std::vector<Duration> latencies, Verdict& verdict);
 
 }  // namespace faultrig

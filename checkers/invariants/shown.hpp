@@ -1,16 +1,16 @@
-// A valid verdict requires evidence. An answer must tell something that could have been wrong, and
-// somebody must have written what it could tell of:
+// Detects histories that pass only because they test nothing. A valid verdict needs a response that
+// could have been wrong, and a write that it could have observed:
 //
-//   write 1, write 2                   nobody looked
-//   read -> nil, read -> nil           there was nothing to see
-//   write 1, read -> nil, ...          many answers, and no trace of any write
+//   write 1, write 2                   not enough: nothing was read
+//   read -> nil, read -> nil           not enough: nothing was written
+//   write 1, read -> nil, ...          not enough: many reads, but none observes a write
 //   [w 1 5] [r 1 5], [r 1 0], ...      the same: a transaction's own write does not count
-//   acquire, release                   who gets a lock is told that it was free: that is an answer
+//   acquire, release                   enough: an acquire observes that the lock was free
 //
-// One operation alone, beside those that failed, keeps every promise about order, so it is taken
-// for an example. Operations of unknown names may do and tell anything: nothing is missed in them.
+// A single operation, apart from failed ones, satisfies every ordering guarantee, and is accepted
+// as an example. An operation with an unknown name is assumed both to write and to observe.
 //
-// Cost: O(1) where something was shown early, as nearly always; else O(n log n).
+// Cost: O(1) if evidence comes early, as it nearly always does; otherwise O(n log n).
 #pragma once
 
 #include <span>
@@ -21,15 +21,15 @@
 
 namespace faultrig {
 
-// What an operation of this name can show, once it has succeeded. For transactions the accesses
-// decide, where they are known.
+// Whether a successful operation of some name writes or observes the state. For a transaction, its
+// micro-operations decide if they are known.
 struct OperationRole {
-  bool changes = true;  // there is something to see later
-  bool tells = true;    // what was there
+  bool changes = true;  // it modifies the state
+  bool tells = true;    // its response reveals the state
 };
 OperationRole role_of(std::string_view f);
 
-// What is missing, in a sentence; empty where something was shown.
+// Returns a sentence on why these operations test nothing; empty if they do test something.
 std::string what_was_not_shown(std::span<const Operation> operations);
 
 }  // namespace faultrig

@@ -1,6 +1,6 @@
-// What goes in comes out, once: `enqueue v`, `dequeue` -> v, or nil for empty, `drain` -> a list of
-// values. No order is asked for. After Jepsen's checker total-queue (jepsen/checker.clj), with
-// bounds that also hold when dequeues have unknown outcomes.
+// Checks that every enqueued value is dequeued exactly once, in any order: `enqueue v`, `dequeue`
+// -> v or nil for empty, `drain` -> a list of values. Based on Jepsen's total-queue
+// (jepsen/checker.clj), with bounds that also hold when dequeues have unknown outcomes.
 //
 // Value by value (equal values are counted, not told apart):
 //   unexpected  came out before anybody had begun to put it in, or its enqueue failed => invalid
@@ -27,11 +27,11 @@
 namespace faultrig {
 
 struct TotalQueueOptions {
-  bool at_least_once =
-      false;  // a value may come out again: duplicates are counted, not held against
-  // Values are put in in ascending order, and the operations of some that came out, or whose
-  // enqueue failed, are no longer in the history. A value below the highest one, of which no
-  // enqueue is there, is one of these: it counts as duplicated.
+  // Allows redelivery: duplicates are counted, but are not a violation.
+  bool at_least_once = false;
+  // The history was pruned during a long run: values are enqueued in ascending order, and the
+  // operations of some that were dequeued, or whose enqueue failed, have been dropped. A dequeued
+  // value below the highest one that has no enqueue is one of these, and counts as duplicated.
   bool is_sifted = false;
 };
 

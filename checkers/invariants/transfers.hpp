@@ -17,28 +17,30 @@
 
 namespace faultrig {
 
-// What the transfers so far have moved between the accounts.
+// Tracks how much money has certainly or possibly moved between each pair of accounts.
 class Ledger {
  public:
-  // Takes effect only before the first transfer.
+  // Records the initial balances. It is ignored after the first transfer.
   void note_read(const Value& balances);
-  // A transfer may have taken effect once it is sent. Its input is {from, to, amount}.
+  // Records the invocation of a transfer {from, to, amount}, which may take effect from now on.
   void note_sent(const Value& transfer);
   void note_outcome(const Value& transfer, Outcome outcome, bool is_declined);
 
   bool has_initial_balances() const { return initial_.has_value(); }
-  // Some banks acknowledge a transfer without funds and ignore it. One that has declined a
-  // transfer does not, and one that always had plenty had no reason to.
+  // Returns whether the bank may have acknowledged and ignored transfers without funds, as some do.
+  // That is ruled out if it has declined a transfer, or funds were never short.
   bool may_have_ignored_some() const { return may_have_lacked_funds_ && !has_declined_; }
-  // Why the transfers cannot have led to these balances; empty if they can. Requires initial ones.
+  // Returns why the transfers cannot have led to these balances; empty if they can. Requires
+  // initial balances.
   std::string contradiction(const Value& balances) const;
-  // Whether these balances follow only if every transfer has moved its money the other way.
+  // Returns whether these balances are possible only if every transfer went in the opposite
+  // direction.
   bool is_reversed(const Value& balances) const;
 
  private:
   __extension__ using Sum = __int128;
   struct Flow {
-    Sum certain = 0, possible = 0;  // the latter in addition
+    Sum certain = 0, possible = 0;  // `possible` is in addition to `certain`
   };
   // How a bank may understand a transfer's fields.
   struct Reading {
@@ -55,10 +57,11 @@ class Ledger {
   bool has_declined_ = false, may_have_lacked_funds_ = false;
 };
 
-// Whether the bank has answered that it does not make this transfer, as for lack of funds.
+// Returns whether the bank explicitly declined the transfer, for example for lack of funds.
 bool is_declined_transfer(Outcome outcome, const std::optional<std::string>& error);
 
-// A valid verdict without statistics means that the history allowed no check.
+// Checks the final balances against the transfers. A valid verdict without statistics means that
+// the history allowed no check.
 class TransfersChecker final : public Checker {
  public:
   static constexpr const char* verdict_name = "transfers";

@@ -1,6 +1,5 @@
-// Ids are given out once: `generate` -> any value. After Jepsen's checker unique-ids. Each pair of
-// acknowledged operations with equal ids is a violation; an unknown generate gave nobody an id, so
-// it cannot collide. Keys, where a history has them, are separate id spaces. Cost: linear.
+// Checks that `generate` never returns the same id twice, like Jepsen's unique-ids. Only
+// acknowledged operations count, and each key is a separate id space. Cost: linear.
 #pragma once
 
 #include <memory>

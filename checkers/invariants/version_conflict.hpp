@@ -11,6 +11,7 @@
 
 namespace faultrig {
 
+// Returns an invalid verdict with two contradictory operations, or nullopt if it finds none.
 std::optional<Verdict> find_version_conflict(const History& history);
 
 }  // namespace faultrig

@@ -7,30 +7,30 @@
 
 namespace faultrig {
 
-// Logs of messages with offsets, after Jepsen's checker kafka. A log is a key; `send` has a message
-// as its input, which is new each time, and [offset, message] as its output; `poll` has the offset
-// that it asks from, and the pairs [offset, message] that came. `commit_offsets` has the offset up
-// to which messages were processed, `list_committed_offsets` is shown one, or nil.
+// Returns a checker of append-only logs, based on Jepsen's Kafka checker. Each key is a log. `send`
+// takes a unique message and returns [offset, message]. `poll` takes a starting offset and returns
+// such pairs. `commit_offsets` takes the offset up to which messages were processed, and
+// `list_committed_offsets` returns one, or nil.
 //
-// A log only grows at its end, so who has been shown an offset will see nothing new below it:
-//   lost          an acknowledged message that no poll ever shows, though one shows what is behind
-//                 it, or a final one asks for it and gets nothing
-//   skipped       a poll passes over a message that other polls show
-//   duplicated    one message at two offsets
-//   reordered     an offset that stands for two messages, or offsets of one poll, or of one
-//   client's
-//                 sends, that do not grow
-//   unexpected    a poll shows a message that nobody had begun to send to this log, or whose send
-//                 failed
-//   before-asked  a poll shows what is below the offset that it asked from
-//   overcommitted more counts as committed than anybody committed: consumers pass over messages
-// A poll may end wherever it likes, and a committed offset may be an old one, or one more than was
-// committed: messages then come again, or where they should. Cost: polls are compared with what is
-// known between their first and their last offset: linear in what they show.
+// A log grows only at its end, so nothing new may appear below an offset that was polled:
+//   lost           no poll returns an acknowledged message, though one returns a later message,
+//                  or a final poll asks for it and gets nothing
+//   skipped        a poll passes over a message that other polls return
+//   duplicated     one message has two offsets
+//   reordered      one offset has two messages, or the offsets of one poll or of one client's
+//                  sends do not increase
+//   unexpected     a poll returns a message whose send to this log had not begun, or failed
+//   before-asked   a poll returns a message below its starting offset
+//   overcommitted  the committed offset is higher than any commit, so consumers skip messages
+// A poll may stop anywhere. A committed offset may be stale, which only causes redelivery, or one
+// more than was committed. Cost: linear in the polled messages, since a poll is compared only with
+// what is known between its first and last offsets.
 //
-// Histories in the form of Jepsen and Maelstrom go to the checker of consumers, below.
-
+// Histories in the format of Jepsen and Maelstrom are passed to `check_kafka_consumers`.
 std::unique_ptr<Checker> make_kafka_checker();
+
+// Returns whether some operation is a list of sends and polls, as in Jepsen's Kafka workload.
+bool has_kafka_transactions(const History& history);
 
 // Checks histories of Jepsen's and Maelstrom's Kafka workload, whose operations are lists of
 // [:send key [offset message]] and [:poll {key [[offset message] ...]}].
@@ -51,10 +51,6 @@ std::unique_ptr<Checker> make_kafka_checker();
 // operations, and between two polls of one that records a rebalance. The verdict is unknown if a
 // committed message was simply never polled; if the results of some polls are not recorded, a tenth
 // of the messages may be. Source: jepsen.tests.kafka. Cost: O(n log n).
-
-// Whether some operation is a list of such sends and polls.
-bool has_kafka_transactions(const History& history);
-
 Verdict check_kafka_consumers(const History& history);
 
 }  // namespace faultrig

@@ -15,20 +15,21 @@
 
 namespace faultrig {
 
+// A write-read dependency: one transaction polled a message that another sent.
 struct PolledMessage {
   const Operation* sender;
-  const Operation* poller;  // another one, which was acknowledged
+  const Operation* poller;  // acknowledged, and different from `sender`
   const std::string* key;
   const Value* message;
 };
 
 struct PollCycle {
   std::vector<const Operation*> transactions;
-  std::string words;
-  std::string key;  // of one of its messages
+  std::string words;  // a description of the cycle
+  std::string key;    // the log of one of its messages
 };
 
-// The operations of `polled` must be those of `history`.
+// Returns a dependency cycle, or nullopt if there is none. `polled` must point into `history`.
 std::optional<PollCycle> find_poll_cycle(const History& history,
                                          std::span<const PolledMessage> polled);
 

@@ -1,4 +1,4 @@
-// The limits of one Lua state on steps and memory.
+// Limits the steps and memory of one Lua state, including the steps of its pattern matching.
 //
 // Instructions are counted by a hook, and library functions that can run long pay for their work in
 // advance. Both counts are the same on every machine. Only a loop of single expensive instructions,
@@ -25,30 +25,33 @@ class LuaLimits {
   LuaLimits(const LuaLimits&) = delete;
   LuaLimits& operator=(const LuaLimits&) = delete;
 
-  // A state under these limits, which must outlive it. Throws std::bad_alloc.
+  // Creates a Lua state under these limits, which must outlive it. Throws std::bad_alloc.
   lua_State* new_state();
   static LuaLimits& of(lua_State* lua);
   // Makes the `string` and `table` libraries and `pcall` of the state observe the limits.
   static void meter_libraries(lua_State* lua);
 
-  // Around each call of the script. Outside of a call nothing is limited, as Lua could not recover.
+  // These must enclose each call of the script. Outside of a call nothing is limited, as Lua could
+  // not recover.
   void begin_call();
   void end_call();
-  // Why the last call was stopped; nullptr if it was not.
+  // Returns why the last call was stopped; nullptr if it was not.
   const char* exceeded() const { return exceeded_; }
 
-  // These raise a Lua error, the first if the steps are used up.
+  // Deducts steps from the budget, and raises a Lua error if it is used up.
   void charge(std::int64_t steps);
+  // Aborts the call with a Lua error.
   void stop(const char* why);
 
   std::int64_t steps_left() const { return steps_left_; }
   std::int64_t bytes() const { return bytes_; }
-  // How large the copy of a result may be. Shared tables are copied each time they appear.
+  // Returns the size limit for the copy of a result. Shared tables are copied each time they
+  // appear.
   std::int64_t max_result_bytes() const;
-  // Tables are numbered as they are made. Unlike their addresses, that gives a stable order.
+  // Returns a table's creation number, which unlike its address gives a reproducible order.
   std::uint64_t serial_of(const void* table) const;
 
-  int line = 0;  // of the script, where the last error happened
+  int line = 0;  // the line of the script at which the last error happened
 
  private:
   static void* allocate(void* limits, void* block, std::size_t before, std::size_t wanted);
@@ -65,20 +68,15 @@ class LuaLimits {
   std::uint64_t tables_ = 0;
 };
 
-// The line of the user's script that is running; 0 if none is.
+// Returns the line of the user's script that is running; 0 if none is.
 int line_of_user(lua_State* lua);
-inline constexpr const char* user_chunk = "=script";  // its name, in Lua's errors too
+inline constexpr const char* user_chunk = "=script";  // the chunk name of the user's script
 
 }  // namespace faultrig
 
 namespace faultrig {
 
-// What a search for a Lua pattern costs. Lua's matcher backtracks and cannot be interrupted, so the
-// same search is first made here, where steps are counted. Only if it ends in time does Lua's own
-// function run, and produce the result or the error message.
-//
-// Source: the Lua 5.4 reference manual, section 6.4.1. Cost: as Lua's matcher, up to `max_steps`.
-
+// The arguments of a Lua pattern search, such as string.find or string.gmatch.
 struct PatternSearch {
   std::string_view subject, pattern;
   std::size_t start = 0;
@@ -92,7 +90,12 @@ struct PatternCost {
   std::int64_t matches = 0;
 };
 
-// A malformed pattern ends the search where Lua would raise an error.
+// Returns how many steps a pattern search takes. Lua's matcher backtracks and cannot be
+// interrupted, so the same search is first made here, where steps are counted. Only if it ends in
+// time does Lua's own function run, and produce the result or the error message. A malformed
+// pattern ends the search where Lua would raise an error.
+//
+// Source: the Lua 5.4 reference manual, section 6.4.1. Cost: as Lua's matcher, up to `max_steps`.
 PatternCost pattern_cost(const PatternSearch& search, std::int64_t max_steps);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// Models of the user's own, in Lua 5.4: `--model my_model.lua`.
+// User-defined models in Lua 5.4: `--model my_model.lua`.
 //
 //   function initial() return 0 end
 //   function step(state, operation)       -- the state afterwards, or nil: it cannot happen
@@ -9,10 +9,10 @@
 //     return state + operation.value
 //   end
 //
-// A state is anything but a function: numbers, strings, booleans, tables of them. If the outcome of
-// an operation is unknown, `known` is false and `result` nil. The script sees no files, no clock
-// and no chance, since the same call must always give the same answer; answers are remembered.
-// Cost: a call of Lua for each new pair of state and operation; some microseconds.
+// A state is a number, a string, a boolean or a table of these. If the outcome of an operation is
+// unknown, `known` is false and `result` is nil. Results are cached, so the script must be
+// deterministic: it has no files, clock or random numbers. Cost: one Lua call, a few microseconds,
+// for each new pair of state and operation.
 #pragma once
 
 #include <cstdint>
@@ -34,24 +34,26 @@ class LuaModel : public AccumulatingModel {
     friend bool operator==(const Command&, const Command&) = default;
   };
 
-  // Throws ModelMismatch for a script that cannot be read or run. `initial` is what the script's
-  // function of that name gets; its answer is the first state.
+  // Loads a script. `initial` is passed to its function `initial`, which returns the first state.
+  // Throws ModelMismatch if the script cannot be read or run.
   LuaModel(const std::string& script, const Value& initial);
   Command compile(const Operation& operation);
   ModelState initial() const { return initial_; }
   std::optional<ModelState> step(ModelState state, const Command& command);
   bool is_pure(const Command&) const { return false; }
+  // Explains why the command is impossible in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   std::size_t bytes() const { return states_.bytes() + answers_.size() * 48; }
 
  private:
   bool may_be_false(ModelState state, const Command& command) const;
-  // Nothing when it returns nil. Throws ModelMismatch.
+  // Calls a function of the script, and returns nullopt for nil. Throws ModelMismatch.
   std::optional<Value> call(const char* function, const std::vector<LuaScript::Argument>& with);
 
   std::unique_ptr<LuaScript> script_;
-  ValueTable states_;  // tables as maps of "n:1" and "s:name", so that they come back as they were
+  // Tables are stored with typed keys ("n:1", "s:name"), so that they convert back unchanged.
+  ValueTable states_;
   ValueTable operations_;  // as the script sees them
   std::unordered_map<std::uint64_t, std::optional<ModelState>> answers_;
   ModelState initial_ = 0;
@@ -59,7 +61,7 @@ class LuaModel : public AccumulatingModel {
 
 static_assert(Model<LuaModel>);
 
-// From now on make_object_judge() takes names that end in .lua for scripts.
+// Registers Lua models, so that `make_object_judge` treats a name that ends in .lua as a script.
 void bring_lua_models();
 
 }  // namespace faultrig

@@ -19,7 +19,6 @@ namespace faultrig {
 // The part of every script's environment that is written in Lua. It replaces the functions whose
 // results depend on addresses or on the clock: pairs and next go in the order of the keys, sort is
 // stable, and a table is printed as "table".
-
 inline constexpr const char* lua_words = R"lua(
 local next_of_lua, text_of_lua, format_of_lua = next, tostring, string.format
 local set_metatable, get_metatable, protected = setmetatable, getmetatable, pcall

@@ -1,9 +1,9 @@
-// A script in Lua 5.4, whose library only this folder knows. Workloads, rules and models all get
-// this one environment.
+// A sandboxed Lua 5.4 script, as used for workloads, rules and models. Only this folder includes
+// the Lua library.
 //
-// It has the language, `table`, `string` and `math`, and nothing by which it could see its machine.
-// A call that takes too many steps or too much memory ends with an error that names the line, as
-// does any mistake. Cost: a table and some hundred nanoseconds for each value that crosses.
+// A script has the language, `table`, `string` and `math`, but no access to the host. A call that
+// fails, or exceeds its steps or memory, ends with an error that names the line. Cost: a table and
+// a few hundred nanoseconds for each value that is passed in or out.
 #pragma once
 
 #include <cstdint>
@@ -21,16 +21,17 @@ namespace faultrig {
 
 class LuaScript final : public UserScript {
  public:
-  // How tables cross the border: as lists and maps of JSON, or with every key as it was ("n:1",
-  // "s:name"), so that what a script returned comes back to it unchanged.
+  // How tables are converted: to JSON lists and maps, or losslessly with typed keys ("n:1",
+  // "s:name"), so that a script gets back exactly what it returned.
   enum class Tables { as_json, as_they_are };
   struct Argument {
     const Value& value;
     Tables tables = Tables::as_json;
   };
 
-  // Reads the file itself where `file` has no text. Throws ScriptError. `words` is run before it.
-  // Without `words` the script is a model, whose answers are cached, so it has no math.random.
+  // Loads a script, from disk if `file` has no text. `words` is a Lua prelude that runs first.
+  // Without one the script is a model, whose results are cached, so it has no math.random. Throws
+  // ScriptError.
   LuaScript(const ScriptFile& file, std::string_view words, const ScriptLimits& limits);
   ~LuaScript() override;
   LuaScript(const LuaScript&) = delete;
@@ -44,7 +45,7 @@ class LuaScript final : public UserScript {
 
  private:
   struct State;
-  // What `push` puts onto the stack: a function and so many arguments.
+  // Makes a call after `push` has pushed a function and `count` arguments.
   template <typename Push>
   Value call_pushed(const char* function, std::size_t count, Tables result, const Push& push);
   void load(const ScriptFile& file);
@@ -52,7 +53,7 @@ class LuaScript final : public UserScript {
   std::unique_ptr<State> state_;
 };
 
-// From now on open_script() reads Lua.
+// Registers Lua as the language that `open_script` loads.
 void bring_lua_scripts();
 
 }  // namespace faultrig

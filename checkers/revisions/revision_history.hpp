@@ -33,6 +33,7 @@ struct KeyValue {
   std::int64_t version = 0;      // 0 if it was not recorded
 };
 
+// One put, delete or range read within a transaction.
 struct Step {
   enum class Kind : std::uint8_t { put, remove, range };
   Kind kind = Kind::range;
@@ -46,9 +47,10 @@ struct Step {
   std::vector<KeyValue> found;
 };
 
+// A comparison in a transaction, which selects its branch.
 struct Condition {
   KeyId key = 0;
-  bool is_on_version = false;  // else on the modification revision
+  bool is_on_version = false;  // if false, it compares the modification revision
   std::int64_t expected = 0;   // 0: the key does not exist
 };
 
@@ -76,6 +78,7 @@ struct WatchEvent {
 };
 
 struct Watch {
+  // A progress notification, and the number of events that the watch had delivered before it.
   struct Progress {
     Revision revision;
     std::size_t events_before;
@@ -96,7 +99,8 @@ struct Compaction {
   Result result = Result::unknown;
 };
 
-// Points into the history. Failed operations, and reads without a response, are left out.
+// The compiled history, which points into the original. Failed operations, and reads without a
+// response, are left out.
 struct RevisionHistory {
   std::vector<std::string> keys;  // sorted
   ValueTable values;
@@ -105,12 +109,12 @@ struct RevisionHistory {
   std::vector<Compaction> compactions;
 };
 
-// Throws ModelMismatch for an operation of another name or shape.
+// Compiles a history. Throws ModelMismatch for an operation with an unknown name or shape.
 RevisionHistory compile_revisions(const History& history);
 
-// `key "a"`.
+// Formats a key for messages: `key "a"`.
 std::string key_name(const RevisionHistory& history, KeyId key);
-// A copy of the watch's operation that keeps only the responses next to `revision`.
+// Returns a copy of the watch's operation that keeps only the responses next to `revision`.
 Operation watch_around(const Watch& watch, Revision revision);
 
 }  // namespace faultrig::revisions

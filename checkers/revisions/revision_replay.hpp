@@ -17,7 +17,8 @@
 
 namespace faultrig::revisions {
 
-// Requires a history in which revisioned_kv.cpp found nothing.
+// Replays the history against the model, and adds any mismatch to `findings`. The history must have
+// passed the direct checks in revisioned_kv.cpp.
 void check_by_replay(const RevisionHistory& history, const CheckBudget& budget,
                      PropertyFindings& findings);
 

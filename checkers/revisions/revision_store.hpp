@@ -30,7 +30,8 @@ struct KeyChange {
   std::optional<StoredValue> before, after;
 };
 
-// 128 bits, so that two states of a search never collide in practice.
+// An incremental hash of a set of items. It has 128 bits, so that two states of a search never
+// collide in practice.
 struct Fingerprint {
   std::uint64_t low = 0, high = 0;
 
@@ -57,10 +58,11 @@ class RevisionStore {
 
   const StoredValue* find(KeyId key) const;
   static bool matches(const KeyValue& seen, const StoredValue& stored);
-  // `3 (revision 7, version 2)`, or `nothing`.
+  // These format a value for messages: `3 (revision 7, version 2)`, or `nothing`.
   std::string describe(const KeyValue& seen) const;
   std::string describe(const StoredValue* stored) const;
 
+  // Returns the current position in the undo log, for `undo_to`.
   std::size_t mark() const { return undo_.size(); }
   void undo_to(std::size_t mark);
   const Fingerprint& fingerprint() const { return fingerprint_; }

@@ -13,7 +13,7 @@
 
 namespace faultrig::revisions {
 
-// The guarantees of a revisioned store that the revision numbers alone decide.
+// Checks the guarantees that the revision numbers alone decide, and returns whether they all hold.
 //
 //   stale revision, repeated revision  revisions follow real time, and each has one writer
 //   wrong compaction                   a compacted or future revision can be neither read nor
@@ -23,8 +23,6 @@ namespace faultrig::revisions {
 //                                      notifications
 //
 // Source: etcd's API guarantees. Cost: O(n log n).
-
-// Returns whether it found nothing.
 bool check_revision_order(const RevisionHistory& history, PropertyFindings& findings);
 
 namespace {

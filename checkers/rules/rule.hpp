@@ -1,4 +1,4 @@
-// A rule over the events of nodes, in one line that people can read:
+// Parses rules, which are one-line invariants over the events that nodes log:
 //
 //   panicked: never
 //   became_leader: one node per term
@@ -12,10 +12,10 @@
 //   became_leader: last reaches index of committed with a lower term
 //   read: offset never passes offset of written per partition
 //
-// A name may stand before it: `one-primary = became_primary: one node per view`. EVENT may be
-// several (`elected or took_over`). A field is one that the node gave with the event; `node` is the
-// node itself. A sentence after ` # ` says what the rule protects. A rule skips an event that lacks
-// one of its fields, and reports that.
+// A name may precede the rule: `one-primary = became_primary: one node per view`. It may list
+// several events (`elected or took_over`). A field is one that the node logged with the event, and
+// `node` is the node itself. Text after ` # ` states the rule's purpose. A rule skips an event that
+// lacks one of its fields, and reports that.
 #pragma once
 
 #include <memory>
@@ -32,55 +32,56 @@ namespace faultrig {
 struct ScriptFile;  // checkers/script.hpp
 
 struct Rule {
+  // What the rule requires of the events that agree in all `keys`.
   enum class Form {
-    one,           // of the same keys, `field` always has the same value
-    grows,         // of the same keys, each `field` is higher than all before
-    never_falls,   // of the same keys, no `field` is lower than one before
-    after,         // `speakers` have said one of `others` with the same keys
-    then,          // somebody says one of `others` with the same keys within `within`
+    one,           // `field` always has the same value
+    grows,         // `field` strictly increases
+    never_falls,   // `field` never decreases
+    after,         // `speakers` have already logged one of `others`
+    then,          // some node logs one of `others` within `within`
     reaches,       // `field` is not below `other_field` of `others` that have a lower `order`
     never_passes,  // no `field` is above the highest `other_field` of `others` so far
-    scripted,      // what a function says: scripted_rules.hpp
+    scripted,      // a Lua function decides (scripted_rules.hpp)
     never,         // no node logs the event
   };
+  // Which nodes must have logged the earlier event of an `after` rule.
   enum class Speakers {
-    one,             // whoever
+    one,             // any node
     majority,        // of all nodes
-    half_of_others,  // with the node that says the event, a majority
-    listed,          // all whom the field `list` of the event names
+    half_of_others,  // enough to form a majority with the node that logs the event
+    listed,          // all nodes named in the event's field `list`
   };
-  std::string text;           // as it was written
-  std::string name;           // that it was given, or has in a set; else the text
-  bool has_own_name = false;  // that it was given: reports call what is broken so
-  std::vector<std::string> events;
+  std::string text;                 // as it was written
+  std::string name;                 // its explicit name or its name in a rule set; otherwise `text`
+  bool has_own_name = false;        // the user named it, so reports use that name
+  std::vector<std::string> events;  // the names of the events that it constrains
   Form form = Form::one;
   std::string field;
-  std::vector<std::string> keys;
-  std::vector<std::string> others;
+  std::vector<std::string> keys;    // the fields after `per` or `with the same`
+  std::vector<std::string> others;  // the events that `events` are compared with
   Speakers speakers = Speakers::one;
   std::string list;
   Duration within{};
-  bool of_healing = false;  // `within` begins when all faults are undone, if that is later
+  bool of_healing = false;  // `within` starts when all faults are healed, if that is later
   std::string other_field, order;
   std::shared_ptr<const ScriptFile> script;
-  std::size_t place_in_script = 0;  // from 1
+  std::size_t place_in_script = 0;  // its number among the script's rules, from 1
   std::string place;                // where it was written: "target.toml:3"; may be empty
   std::string purpose = {};         // what follows ` # ` in its text; may be empty
 };
 
-// what(): what is wrong with the text, and what would be right.
+// A syntax error in a rule. The message also says what was expected.
 struct RuleError : std::invalid_argument {
   using std::invalid_argument::invalid_argument;
 };
 
-// Throws RuleError.
+// Parses one rule. Throws RuleError.
 Rule read_rule(std::string_view text);
 
-// The parts between semicolons: "raft; granted: token grows per lock".
+// Splits a list of rules at semicolons: "raft; granted: token grows per lock".
 std::vector<std::string> split_rules(std::string_view texts);
 
 // An event that a node logs: its name, its fields, and when it was received.
-
 struct NodeEvent {
   std::string node;
   std::string name;  // "became_leader"
@@ -88,13 +89,11 @@ struct NodeEvent {
   Time at{};         // on the run's clock
 };
 
-// Named sets of standard rules: "raft" stands for its rules.
-
-// "raft", "paxos" ...
+// Returns the names of the built-in rule sets: "raft", "paxos" ...
 const std::vector<std::string>& rule_set_names();
 
-// The rules of a set, or the one rule that the text is. Throws RuleError; for a word that is
-// neither, it names the sets.
+// Returns the rules of the set that `text` names, or else parses it as one rule. Throws RuleError,
+// which lists the sets if the text is an unknown name.
 std::vector<Rule> rules_of(std::string_view text);
 
 }  // namespace faultrig

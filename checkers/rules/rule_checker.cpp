@@ -343,10 +343,7 @@ void RuleJudge::report(Followed& followed, const std::string& node, Time at, std
   broken_.back().purpose = followed.rule.purpose;
 }
 
-// Rules that hold a number of one event against a number of another: one that must be reached, one
-// that must not be passed.
-
-// `order` says what comes before what, so it does not matter who is heard first.
+// Checks a `reaches` rule. The field `order` orders the events, so they may arrive in any order.
 void RuleJudge::reach(Followed& followed, const NodeEvent& event, bool is_subject) {
   const Rule& rule = followed.rule;
   const Value* const value = number_of(event, is_subject ? rule.field : rule.other_field);
@@ -420,8 +417,6 @@ void RuleJudge::look_up(Followed& followed, Ceiling& ceiling) {
                                     rule_words::of(ceiling.reached->value), ceiling.reached->node)
                       : fmt::format("no node had logged {}", rule_words::ticked(rule.others))));
 }
-
-// Which events a rule can read, and the account of what it did not check.
 
 // A node has two logs, with no order between them. The lines of its trace have a field `event`.
 std::string RuleJudge::log_of(const NodeEvent& event) const {
@@ -577,12 +572,11 @@ std::vector<std::string> RuleJudge::not_judged(Lack lack) const {
   return reasons;
 }
 
-// Rules with `then`: every question needs an answer with the same keys within the deadline.
+// Records the trigger of a `then` rule, which needs a follow-up with the same keys by its deadline.
 //
-// An answer counts if it follows the question in the same log, or stands in another log and is at
-// most `play` older. Questions and answers are both kept, so either may be heard first.
-// Cost: logarithmic for each event, times the number of logs.
-
+// A follow-up counts if it comes later in the same log, or is in another log and at most `play`
+// older. Both are stored, so either may arrive first. Cost: logarithmic for each event, times the
+// number of logs.
 void RuleJudge::ask(Followed& followed, const NodeEvent& event) {
   Exchange& exchange = followed.exchanges[keys()];
   const std::string own_log = log_of(event);

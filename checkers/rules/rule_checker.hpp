@@ -1,11 +1,11 @@
 // Checks the events of a run against rules, one event after the other.
 //
-// In a simulation events come in the order in which they happened. In a live run only the order of
-// each node's own events is known, and each is heard a little late. The verdict is then the same
-// for every interleaving of the logs: what depends on another node is decided at the end, and times
-// have some slack. A rule that skipped an event, or that only missing lines could satisfy, is
-// reported by not_judged(). Cost: a look-up by hash for each rule that an event concerns, some
-// 100 ns; memory is linear in the distinct keys, and for `grows` and `then` in the events.
+// In a simulation, events arrive in the order in which they happened. In a live run only the order
+// of each node's own events is known, and each arrives a little late. The verdict is then the same
+// for every interleaving of the logs: whatever depends on another node is decided at the end, and
+// times have some slack. A rule that skipped an event, or that only missing lines could satisfy, is
+// reported by `not_judged`. Cost: one hash lookup, about 100 ns, for each rule that mentions an
+// event. Memory is linear in the distinct keys, and for `grows` and `then` in the events.
 #pragma once
 
 #include <cstdint>
@@ -31,89 +31,94 @@ struct ViolatingEvent {
   std::string words;  // "became_leader with term 1"
 };
 
+// The first violation of a rule.
 struct BrokenRule {
   std::string rule;  // its name
   bool has_own_name = false;
-  std::string what;  // the events that break it
-  std::string node;  // whose event showed it
+  std::string what;  // a description of the events that violate it
+  std::string node;  // the node whose event revealed it
   Time at{};
   // Both are empty unless the violation is a conflict between two events.
   std::string headline = {};  // "Two leaders in term 1: n1 and n3"
   std::vector<ViolatingEvent> events = {};
-  std::string purpose = {};  // the rule's
+  std::string purpose = {};  // see Rule::purpose
 };
 
+// Checks a stream of node events against a list of rules.
 class RuleJudge {
  public:
+  // Describes the cluster, and how precisely its events are observed.
   struct Hearing {
-    std::size_t nodes = 0;  // in the cluster
-    bool is_ordered = true;
-    Duration play{};         // so late at most an event is heard
-    bool tells_time = true;  // else the times of events are the numbers of their lines
-    // Where an event is looked for that no node says by itself: "target.toml:12".
+    std::size_t nodes = 0;   // in the cluster
+    bool is_ordered = true;  // the events of all nodes arrive in their true order
+    Duration play{};         // the maximum delay with which an event is received
+    bool tells_time = true;  // if false, the times of events are line numbers
+    // For each event that a log pattern extracts, where that pattern is defined: "target.toml:12".
     std::map<std::string, std::string> patterns = {};
   };
   RuleJudge(std::vector<Rule> rules, const Hearing& hearing);
 
-  // Times ascend, at least within the log of each node.
+  // Checks the next event. Times must ascend, at least within each node's log.
   void take(const NodeEvent& event);
-  // Something that this node said was lost.
+  // Records that part of this node's log was lost.
   void note_gap(const std::string& node) { with_gaps_.insert(node); }
-  // A line of this node may have been an event of this name, and could not be read. `why` completes
-  // "the line ...".
+  // Records that a log line may have been this event, but could not be parsed. `why` completes "the
+  // line ...".
   void note_unread(const std::string& node, const std::string& event, Time at,
                    std::string_view why);
-  // Events were heard later than `play` allows, so their times prove nothing.
+  // Records that events arrived later than `play` allows, so that their times prove nothing.
   void note_delay() { is_delayed_ = true; }
-  // It leaves the system, or joins it, so a majority may be one without it.
+  // Records that a node joins or leaves the cluster, so that a majority need not count it.
   void note_absent(const std::string& node) { absent_.insert(node); }
-  // From now on an empty node has this name: what the one before it promised does not bind it.
+  // Records that an empty node has replaced this one, and is not bound by its earlier events.
   void renew(const std::string& node);
-  // It runs no more, so it owes nobody an answer.
+  // Records that a node has stopped, so that no further events are expected of it.
   void note_end(const std::string& node) { gone_.insert(node); }
-  // When all faults were undone; known before finish.
+  // Records when all faults were healed. Call it before `finish`.
   void note_healed(Time at) { healed_ = at; }
-  // For long runs: `one`, and `grows` across nodes, no longer compare new events with those before
-  // this time. That can hide a violation and never causes one.
+  // Frees memory in a long run: `one`, and `grows` across nodes, no longer compare new events with
+  // those before `time`. That can hide a violation, but never causes one.
   void forget_before(Time time);
-  // Whether somebody still has time for what must follow healing.
+  // Returns whether a `then ... of healing` rule is still waiting for its follow-up event.
   bool awaits_answers() const;
-  // Nothing follows.
+  // Ends the stream of events, and runs the checks that were deferred.
   void finish(Time end);
 
-  // The first time that each was broken, in the order of discovery.
+  // Returns the first violation of each rule, in the order of discovery.
   const std::vector<BrokenRule>& broken() const { return broken_; }
-  // Rules that were not checked completely, and why: "no node logged `voted`", a skipped event, an
-  // error of a function. Lack::events: only those whose events or fields nodes did not log.
+  // Selects all incompletely checked rules, or only those whose events or fields were not logged.
   enum class Lack { anything, events };
+  // Returns the rules that were not checked completely, each with the reason: "no node logged
+  // `voted`", a skipped event, or an error in a script.
   std::vector<std::string> not_judged(Lack lack = Lack::anything) const;
 
  private:
-  // The first or last event with the same keys.
+  // One occurrence of an event, with the value of the field that the rule compares.
   struct Said {
     Value value;
     std::string node;
     Time at{};
     const std::string* event = nullptr;  // its name in the rule; set by compare()
   };
+  // An event whose check has to wait for other events.
   struct Waiting {
     Value::List keys;
     Said event;
     std::string name;
   };
-  // The questions of a `then` rule that have no timely answer yet, and the answers by their log.
+  // The triggers of a `then` rule that have no timely follow-up yet, and the follow-ups by log.
   struct Exchange {
     std::multimap<Time, Waiting> questions;
     std::map<std::string, std::set<Time>> answers;
   };
-  // What a rule could not check.
+  // How many events a rule could not check, and the reason for the first.
   struct Skipped {
     std::uint64_t count = 0;
     std::string first;
   };
-  // By the field that tells the order, the lowest or the highest value and who said it.
+  // For each value of a `reaches` rule's `order` field, the event with the lowest or highest value.
   using Reached = std::map<Value, Waiting>;
-  // Keys as they lie in an event: what is known already is found without a copy of them.
+  // Pointers to the key fields of an event, so that a lookup need not copy them.
   using FoundKeys = std::vector<const Value*>;
   struct HashOfKeys {
     using is_transparent = void;
@@ -128,33 +133,34 @@ class RuleJudge {
   };
   template <typename What>
   using ByKeys = std::unordered_map<Value::List, What, HashOfKeys, SameKeys>;
-  // What others have reached, and the highest of those that must stay below, while it may be of the
-  // same moment.
+  // The state of a `never_passes` rule: the highest value of `others` so far, and the highest
+  // constrained event that has not been compared with it, as more may follow at the same instant.
   struct Ceiling {
     std::optional<Said> reached;
     std::optional<Waiting> below;
   };
+  // A rule and the state of its check.
   struct Followed {
     Rule rule;
     std::uint64_t events = 0, others_heard = 0, judged = 0;
     ByKeys<Said> said;
-    ByKeys<std::set<std::string>> others;  // who said one of the others
-    std::vector<Waiting> at_end;           // to be looked at when everything has been said
-    std::vector<Waiting> just_now;         // or everything of this moment
+    ByKeys<std::set<std::string>> others;  // the nodes that logged one of Rule::others
+    std::vector<Waiting> at_end;           // to be checked when the run ends
+    std::vector<Waiting> just_now;         // to be checked when time advances
     std::map<Value::List, Exchange> exchanges;
-    ByKeys<Said> issued;  // `grows` without a common order: by keys and value, of any node
+    ByKeys<Said> issued;  // for `grows` without a global order: by keys and value, of any node
     Skipped skipped;
-    std::set<std::string> unread;  // nodes of which one of the others was skipped
+    std::set<std::string> unread;  // nodes with a skipped event of Rule::others
     std::string excused;           // the first violation that missing lines may explain
-    std::uint64_t unanswered = 0;  // questions, counted at the end
+    std::uint64_t unanswered = 0;  // triggers without a follow-up, counted at the end
     std::map<Value::List, std::pair<Reached, Reached>> reached;  // of its events, and of the others
     std::map<Value::List, Ceiling> ceilings;
     std::shared_ptr<RuleScript> script;
-    std::string failure;  // of its function; then nobody asks it again
+    std::string failure;  // the error of its script, which is then not called again
     bool is_broken = false;
   };
 
-  // A rule that an event concerns.
+  // A rule that mentions an event, in Rule::events (`is_subject`) or in Rule::others.
   struct Concerned {
     std::size_t rule;
     bool is_subject, is_other;
@@ -170,8 +176,10 @@ class RuleJudge {
   bool has_fields(const Rule& rule, const NodeEvent& event, bool is_subject);
   void skip(Followed& followed, const std::string& node, const std::string& event, Time at,
             bool is_subject, std::string_view why);
-  Value::List keys() const;  // those that were found
+  Value::List keys() const;  // returns a copy of the keys that find_keys() found
+  // Checks an event of an `after` rule, or defers it if its prerequisites may still arrive.
   void hold(Followed& followed, const NodeEvent& event);
+  // Checks an event of a `one`, `grows` or `never_falls` rule against the earlier ones.
   void compare(Followed& followed, const NodeEvent& event);
   void report_conflict(Followed& followed, const Said& before, const Said& now);
   void note_other(Followed& followed, const NodeEvent& event);
@@ -180,20 +188,22 @@ class RuleJudge {
   bool lacks_events(const Followed& followed) const;
   std::string why_not_checked(const Followed& followed) const;
   std::set<std::string> incomplete_logs(const Followed& followed) const;
-  // A violation that rests on the absence of an event: certain only if no log is incomplete.
+  // Reports a violation that rests on the absence of an event. It is certain only if all logs are
+  // complete.
   void report_absence(Followed& followed, const Said& event, std::string what);
+  // Describes the quorum that an `after` rule lacks; empty if the nodes in `heard` suffice.
   std::string who_is_missing(const Rule& rule, const Said& event,
                              const std::set<std::string>& heard) const;
   void look_back(Followed& followed, const Waiting& waiting);
   void end_moment(Followed& followed, Time now);
 
-  // rule_checker.cpp
+  // These check `then` rules.
   void ask(Followed& followed, const NodeEvent& event);
   void answer(Followed& followed, const NodeEvent& event);
   std::optional<Time> late_answer(const Rule& rule, const Exchange& exchange, Time asked) const;
   void check_deadlines(Followed& followed, Time end);
 
-  // rule_checker.cpp
+  // These check `reaches` and `never_passes` rules.
   void reach(Followed& followed, const NodeEvent& event, bool is_subject);
   void stay_below(Followed& followed, const NodeEvent& event, bool is_subject);
   void look_up(Followed& followed, Ceiling& ceiling);
@@ -204,8 +214,8 @@ class RuleJudge {
   std::vector<Followed> rules_;
   std::unordered_map<std::string, std::vector<Concerned>> concerned_;  // by the event's name
   std::unordered_map<std::string, Value> nodes_;                       // their names, as values
-  std::map<std::string, Value> renewed_;  // as keys, the names of those that began anew
-  FoundKeys found_;                       // of the event in hand
+  std::map<std::string, Value> renewed_;  // the key that each replaced node now has
+  FoundKeys found_;                       // the keys of the current event
   std::deque<Value> converted_;           // its numbers that were logged as text
   std::string lack_;                      // why has_fields() was false
   bool is_delayed_ = false;

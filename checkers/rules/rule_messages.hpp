@@ -11,23 +11,26 @@
 
 namespace faultrig::rule_words {
 
+// The length in bytes beyond which messages shorten a name or value.
 inline constexpr std::size_t longest_shown = 60;
 
 std::string of(const Value& value);
-// "3.420 s".
+// Formats a time: "3.420 s".
 std::string of(Time at);
-// "voted with term 4, node n2".
+// Formats an event with its key fields: "voted with term 4, node n2".
 std::string of(const std::string& event, const std::vector<std::string>& names,
                const Value::List& keys);
-// "`voted` or `stood`".
+// Lists alternatives in backticks: "`voted` or `stood`".
 std::string ticked(const std::vector<std::string>& words);
-// "term 3, node n2"
+// Formats fields with their values: "term 3, node n2".
 std::string fields(const std::vector<std::string>& names, const Value::List& keys);
 
+// One side of a conflict: a node and the value that it logged.
 struct Logged {
   std::string node, value;
 };
-// "Two leaders in term 1: n1 and n3". `keys` are the fields that the two events share.
+// Returns a headline like "Two leaders in term 1: n1 and n3". `keys` are the fields that the two
+// events share.
 std::string conflict_headline(const Rule& rule, const std::string& keys, const Logged& first,
                               const Logged& second);
 

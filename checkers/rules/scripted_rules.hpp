@@ -1,4 +1,4 @@
-// Rules that are functions in a file, for what no line of words can say:
+// Rules written as Lua functions, for invariants that the one-line syntax cannot express:
 //
 //   local votes = {}
 //   rule("one vote a term", "voted", function(event)
@@ -8,10 +8,10 @@
 //     if before and before ~= event.fields.candidate then return ballot .. ": " .. before end
 //   end)
 //
-// An event has `name`, `node`, `time` in seconds and `fields`. What the function returns is what is
-// wrong; nil: it holds. A second function is called when the run has ended. `run` has `nodes`, and
-// `live` where events of two nodes may come in another order than they happened.
-// Cost: half a microsecond an event and rule, beside what the function does.
+// An event has `name`, `node`, `time` in seconds and `fields`. The function returns a description
+// of the violation, or nil. An optional second function is called when the run ends. The global
+// `run` has `nodes`, and `live`, which is true if the events of different nodes may arrive out of
+// order. Cost: half a microsecond for each event and rule, plus the function's own work.
 #pragma once
 
 #include <memory>
@@ -24,16 +24,17 @@
 
 namespace faultrig {
 
-// The rules that the file makes, to be checked by a RuleScript each run. Throws ScriptError, also
-// for a file that makes none.
+// Returns the rules that a script defines. Each run checks them with its own RuleScript. Throws
+// ScriptError, also if the file defines none.
 std::vector<Rule> read_rule_script(const ScriptFile& file);
 
-// One run of such a file: what its functions remember is of this run alone.
+// An instance of a rule script for one run, so that runs share no state.
 class RuleScript {
  public:
-  // `is_live`, `nodes`: what the script is told.
+  // `is_live` and `nodes` are passed to the script in `run`.
   RuleScript(const ScriptFile& file, bool is_live, std::size_t nodes);
-  // What is wrong by the rule at that place of the file; empty when nothing is. Throw ScriptError.
+  // These call the script's rule number `rule` with an event, or at the end of the run. They return
+  // the violation, or an empty string, and throw ScriptError.
   std::string take(std::size_t rule, const NodeEvent& event);
   std::string finish(std::size_t rule, Time end);
 
@@ -41,7 +42,7 @@ class RuleScript {
   std::string name_;
   std::unique_ptr<UserScript> script_;
   bool needs_name_ = true, needs_node_ = true, needs_time_ = true;  // the file names that field
-  std::vector<std::optional<int>> holds_;  // the functions of the rules, once they were asked
+  std::vector<std::optional<int>> holds_;  // handles of the rules' functions, set on first use
 };
 
 }  // namespace faultrig

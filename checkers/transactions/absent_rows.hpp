@@ -23,13 +23,13 @@ namespace faultrig {
 void resolve_absent_rows(TransactionHistory& history, std::span<const PlainQuery> queries,
                          bool starts_as_nil);
 
-// The likeliest version for each of `history.open_reads`, if `level` is to hold; `none` for a read
-// that is not of an absent row. No verdict depends on the guess being right. `steps` is what may
-// still be spent, and is reduced. Cost: nearly linear in the histories of databases.
+// Returns the likeliest version for each of `history.open_reads`, assuming that `level` holds;
+// `none` for a read that is not of an absent row. No verdict depends on the guess being right. The
+// work is deducted from the budget `steps`. Cost: nearly linear for real databases.
 std::vector<std::uint32_t> guess_absent_versions(const TransactionHistory& history,
                                                  IsolationLevel level, std::uint64_t& steps);
 
-// Lets an access read this version, whose writer has then taken effect unless it failed.
+// Makes a read observe `version`, and marks its writer as committed unless it failed.
 void choose_version(TransactionHistory& history, std::uint32_t access, std::uint32_t version);
 
 }  // namespace faultrig

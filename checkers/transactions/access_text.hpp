@@ -1,6 +1,6 @@
-// One access of a transaction as histories write it: ["r", key, value], ["w", key, value] or
-// ["append", key, value]; also "read" and "write". The request leaves the values of its reads open
-// (nil, or nothing), the answer repeats the request and fills them in.
+// Parses the micro-operations of a transaction: ["r", key, value], ["w", key, value] or ["append",
+// key, value]; also "read" and "write". In the request, the values of reads are nil or missing. The
+// response repeats the request and fills them in.
 #pragma once
 
 #include <optional>
@@ -10,7 +10,7 @@
 
 namespace faultrig {
 
-// Points into the value it was read from.
+// A parsed micro-operation. It points into the Value that it was parsed from.
 struct AccessText {
   // `unmatched`: a row that a query did not return (predicate_reads.hpp).
   enum class Kind { read, write, append, unmatched };
@@ -20,21 +20,23 @@ struct AccessText {
   const Value* value = nullptr;
 };
 
-// Nothing for what is no access.
+// Parses a micro-operation. Returns nullopt if the value is not one.
 std::optional<AccessText> access_text_from(const Value& text);
 
-// Whether `told` is the answer to `asked`: of the same kind, key and written value.
+// Returns whether the response step `told` matches the request step `asked` in kind, key and
+// written value. A nil value matches any.
 bool answers_access(const AccessText& asked, const AccessText& told);
 
-// What is wrong with an answer that is none to this request, a list; empty when it is one. It has
-// as many accesses, of the same kinds, keys and written values, in the same order. Nil is an answer
-// where nothing was read.
+// Returns why the response does not match the request, which must be a list; empty if it matches.
+// It must have the same steps in the same order. A nil response matches only a request without
+// reads.
 std::string why_not_answered(const Value& request, const Value& answer);
 
-// For complaints; cut where it is long.
+// Formats a value for an error message, shortened if it is long.
 std::string shown_value(const Value& value);
 
-// 7, "7" and :7 are one key, as JSON has text alone for the keys of maps.
+// Returns the canonical form of a key. 7, "7" and :7 are the same key, since JSON maps have only
+// string keys.
 Value key_name(const Value& key);
 
 }  // namespace faultrig

@@ -19,11 +19,11 @@ struct CompactTransactions {
   std::vector<Value> written_values;
 };
 
-// Whether all operations are called "txn", and have steps that their response repeats.
+// Returns whether all operations are called "txn", and have steps that their response repeats.
 bool has_only_plain_transactions(const CompactHistory& history);
 
-// Requires plain transactions whose keys start as nil, and a history that is no excerpt. Returns
-// nullptr if they need transaction_history.
+// Converts a compact history. It must consist of plain transactions whose keys start as nil, and
+// must not be an excerpt. Returns nullptr if it needs the general `transaction_history`.
 std::unique_ptr<CompactTransactions> compact_transactions(const CompactHistory& history);
 
 }  // namespace faultrig

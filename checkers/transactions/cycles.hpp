@@ -13,24 +13,24 @@
 
 namespace faultrig {
 
-// Shortest paths in a graph of transactions whose relays cost nothing, for whoever looks for
-// cycles. Cost: that of a search in breadth; the tables are kept between searches.
-
-// The nodes of a way, with the edges by which they are left.
+// A path in a dependency graph: each node, with the kind of edge that leaves it.
 using Way = std::vector<std::pair<std::uint32_t, Dependency>>;
-// Without relays.
+// Returns the number of edges on a path, not counting relay edges.
 std::size_t length_of(const Way& way);
 
+// Finds shortest paths in a dependency graph, where relay edges have length 0. Cost: one
+// breadth-first search for each; the tables are reused.
 class WaySearch {
  public:
   explicit WaySearch(const DependencyGraph& graph)
       : graph_(graph), visits_(graph.nodes()), is_closed_(graph.nodes(), false) {}
 
+  // Excludes a node from all later searches.
   void close(std::uint32_t node) { is_closed_[node] = true; }
 
-  // From `from` to `to`; empty when there is no way of fewer than `limit` transactions. From a node
-  // to itself: around. `within`: where both ends are, if the way may not leave that. `steps` is
-  // reduced; a search that was begun is ended.
+  // Returns a shortest path from `from` to `to`, or a cycle if they are equal; empty if none is
+  // shorter than `limit`. If `within` is not null, the path stays in the component of `from`. The
+  // work is deducted from `steps`, but the search finishes even if they run out.
   Way way(std::uint32_t from, std::uint32_t to, std::size_t limit, const Components* within,
           std::uint64_t& steps);
 
@@ -55,55 +55,51 @@ class WaySearch {
   std::uint32_t search_ = 0;
 };
 
-// Cycles of transactions that a level of isolation forbids, and the shortest of them.
-//
-// Whether there is one is decided for most rules by components of a graph with two copies of every
-// node, "may miss something next" and "may not": linear. That a cycle misses but one write, or has
-// but one transaction that only reads, is looked for edge by edge, within the budget.
-// The shortest comes from a search in breadth from every node; when the budget ends, the shortest
-// found until then does.
-
+// A cycle of dependencies between transactions.
 struct Cycle {
   struct Step {
-    std::uint32_t transaction;  // in the whole graph
-    Dependency next;            // how it comes before the next one, the last before the first
+    std::uint32_t transaction;  // its number in the whole history
+    Dependency next;            // its edge to the next step, or from the last to the first
     friend bool operator==(const Step&, const Step&) = default;
   };
   std::vector<Step> steps;
 };
 
-// A way around without its relays, in a graph that has several copies of each node.
+// Converts a closed path to a Cycle, dropping relays. The path is in a graph that has
+// `copies_of_a_node` copies of each node of `tangle`.
 Cycle cycle_of(const Tangle& tangle, const Way& way, std::uint32_t copies_of_a_node);
 
-// "G0", "G1c", "G-single", "G-nonadjacent", "G2-item" ("G2" where a predicate matters), with
-// "-process" where the order of a session is needed and "-realtime" where time is.
+// Returns the name of the anomaly: "G0", "G1c", "G-single", "G-nonadjacent" or "G2-item" ("G2" if a
+// predicate is involved), with "-process" or "-realtime" if the cycle has such edges.
 std::string cycle_name(const Cycle& cycle);
 
-// Whether there is any. For rules that one of these graphs decides: not one_missed, causal,
-// updates.
+// Returns whether there is a cycle that `limits` forbids. It finds the components of a graph with
+// two copies of each node, one of which may take an anti-dependency next. This does not work for
+// the rules `one_missed`, `causal` and `updates`. Cost: linear.
 bool has_cycle(const Tangle& tangle, const CycleLimits& limits);
 
 struct CycleAnswer {
-  bool is_decided = true;  // false: the budget ended before a cycle was found or excluded
+  bool is_decided = true;  // false if the budget ran out before a cycle was found or excluded
   std::optional<Cycle> cycle;
 };
 
-// `only_reads`, by number in the whole graph. `steps` is what may still be spent, and is reduced.
+// Finds the shortest cycle that `limits` forbids, by a breadth-first search from every node. Cycles
+// with a single anti-dependency or read-only transaction are searched for edge by edge. The work is
+// deducted from the budget `steps`; if that runs out, it returns the shortest so far. `only_reads`
+// marks the read-only transactions of the whole history.
 CycleAnswer find_cycle(const Tangle& tangle, const CycleLimits& limits,
                        const std::vector<bool>& only_reads, std::uint64_t& steps);
 
-// The shortest cycle of each kind that a history has: G0, G1c, G-single, G-nonadjacent and G2,
-// each without the order of sessions or of time where there is one such, else with sessions, else
-// with time.
+// Returns the shortest cycle of each kind that exists, in the order G0, G1c, G-single,
+// G-nonadjacent, G2. It prefers cycles without session and real-time edges, and then those without
+// real-time edges.
 //
-// Idea: a kind is a small automaton that reads the edges of a way around; its cycles are ways from
-// the first to the last state in a graph with a copy of every node for each state. Cost: a search
-// in breadth from every transaction of the tangle, within the budget.
-
-// In the order above. `steps` is what may still be spent, and is reduced.
+// Idea: each kind is a small automaton over edges. Its cycles are the paths from the first state to
+// the last in the product of the graph and the automaton. Cost: a breadth-first search from every
+// transaction of `tangle`, deducted from the budget `steps`.
 std::vector<Cycle> cycles_of_each_kind(const Tangle& tangle, std::uint64_t& steps);
 
-// Whether a level forbids this cycle. `only_reads`: by number of the transaction.
+// Returns whether `limits` forbids this cycle. `only_reads` marks the read-only transactions.
 bool forbids(const CycleLimits& limits, const Cycle& cycle, const std::vector<bool>& only_reads);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// Which transaction must come before which, and why (Adya, Liskov, O'Neil, ICDE 2000).
+// The dependency graph of transactions (Adya, Liskov, O'Neil, ICDE 2000). Its edges are:
 //
 //   write_write    `to` wrote the next version of what `from` had written
 //   write_read     `to` read what `from` had written
@@ -8,11 +8,11 @@
 //   session        one client did one after the other
 //   real_time      `from` was acknowledged before `to` began
 //
-// "Each of these before each of those" would take an edge for every pair; it is told by nodes that
-// stand for no transaction and pass on what leads to them (relay). So real time takes a node for
-// each moment at which something began after something had ended, and the graph is linear in the
-// history, whatever the concurrency. Where the order of versions is not known, there are only the
-// edges that hold for all of them.
+// Ordering every member of one set before every member of another would take an edge for each pair.
+// Such edges go through a relay instead: an auxiliary node that is not a transaction. Real time
+// needs one relay for each invocation that follows a completion, so the graph is linear in the
+// history at any concurrency. If the version order is unknown, the graph has only the edges that
+// hold in every possible order.
 #pragma once
 
 #include <cstdint>
@@ -37,11 +37,12 @@ enum class Dependency : std::uint8_t {
   relay
 };
 
-// `to` read something of `from`.
+// Returns whether the edge is a read dependency (wr): `to` read a write of `from`.
 constexpr bool is_seen(Dependency kind) {
   return kind == Dependency::write_read || kind == Dependency::predicate_read;
 }
-// `from` read a key without what `to` wrote to it.
+// Returns whether the edge is an anti-dependency (rw): `from` read a key and missed a write of
+// `to`.
 constexpr bool is_missed(Dependency kind) {
   return kind == Dependency::read_write || kind == Dependency::changed ||
          kind == Dependency::predicate_write;
@@ -60,7 +61,7 @@ class DependencyGraph {
     std::uint32_t from;
     Edge edge;
   };
-  // Nodes below `transactions` are such, the others relays.
+  // The first `transactions` nodes are transactions, and the rest are relays.
   DependencyGraph(std::uint32_t transactions, std::uint32_t nodes, std::span<const FullEdge> edges);
 
   std::uint32_t nodes() const { return static_cast<std::uint32_t>(begin_.size()) - 1; }
@@ -80,39 +81,38 @@ class DependencyGraph {
 struct GraphOptions {
   bool has_sessions = true;
   bool has_real_time = true;
-  // An order of versions that no read tells, by number of the version: of two with none, the one
-  // with the smaller rank comes first. Empty: none is taken for granted.
+  // A rank for each version, which orders the versions that no read does, the lowest first. If it
+  // is empty, they stay unordered.
   std::span<const std::uint32_t> ranks = {};
-  // Versions of which that is known besides; sorted.
+  // Additional known constraints on the version order; sorted.
   std::span<const VersionPair> pairs = {};
-  // Registers: without what a read missed, for levels that do not forbid that.
+  // If false, the anti-dependencies of registers are omitted, for levels that allow them.
   bool has_missed = true;
-  // Lists: a read has an edge from every version that it shows and to every later one, not only by
-  // way of the last and the next.
+  // If true, a read of a list gets an edge from every version that it shows and to every later one,
+  // and not only from the last and to the next.
   bool has_all_missed = false;
 };
 
-// Throws std::length_error for a history beyond max_nodes.
+// Builds the graph of a history. Throws std::length_error if it needs more than `max_nodes`.
 DependencyGraph dependency_graph(const TransactionHistory& history, const GraphOptions& options);
 
-// Strongly connected components (Tarjan 1972, without recursion): only there are cycles. Cost:
-// linear.
-
+// The strongly connected components with more than one node. Every cycle lies within one.
 struct Components {
   static constexpr std::uint32_t none = ~std::uint32_t{0};
 
-  std::vector<std::uint32_t> of;     // a node: its component, `none` where it is one by itself
-  std::vector<std::uint32_t> sizes;  // of a component
+  std::vector<std::uint32_t> of;     // for each node, its component; `none` if it is alone
+  std::vector<std::uint32_t> sizes;  // for each component, its number of nodes
 
   bool empty() const { return sizes.empty(); }
 };
 
+// Finds the components by Tarjan's algorithm (1972), without recursion. Cost: linear.
 Components strong_components(const DependencyGraph& graph);
 
-// What of a graph lies on cycles. Few nodes, as a rule none.
+// The part of a dependency graph that lies on cycles. It is small, and usually empty.
 struct Tangle {
   DependencyGraph graph;
-  std::vector<std::uint32_t> transaction_of;  // of a node that is one: its number in the whole
+  std::vector<std::uint32_t> transaction_of;  // for each transaction node, its original number
 };
 Tangle tangle_of(const DependencyGraph& whole);
 

@@ -14,13 +14,12 @@
 
 namespace faultrig {
 
-// In which orders reads tell the versions of each key, where only transactions count that were
-// acknowledged: levels that allow dirty reads learn nothing more from a read.
+// An order of a key's versions that some read observed. Only acknowledged writers count, since a
+// read proves no commit at a level that allows dirty reads.
 //
-// Reads of one list that contradict each other tell several orders, and nobody knows which of them
-// is that of the key. So each is kept, unless another one continues it. Cost: linear; of keys with
-// contradictions, in all that was read of them.
-
+// Contradictory reads of a list give several orders, any of which may be the true one. So each is
+// kept, unless it is a prefix of another. Cost: linear; for keys with contradictions, in the total
+// size of their reads.
 struct ObservedOrder {
   std::uint32_t key;
   std::vector<std::uint32_t> versions;  // of different writers one after the other

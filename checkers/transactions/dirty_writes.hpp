@@ -15,41 +15,40 @@
 
 namespace faultrig {
 
-// Acknowledged transactions whose writes come before each other, one key this way and another key
-// that way (G0): the only cycles that read uncommitted forbids.
-//
-// A transaction of unknown outcome has no part in it: at this level others may have seen writes
-// that never took effect. Where the reads of a key contradict each other, a cycle may follow any
-// one of them, but only one; so no further read takes a cycle away, and the contradiction itself is
-// none. Cost: linear in the orders where no key has several; else a search in breadth over
-// transactions and the orders that were chosen, within the budget.
-
+// The result of the search for a write cycle (G0).
 struct DirtyWrites {
-  bool is_decided = true;  // false: the budget ended before a cycle was found or excluded
+  bool is_decided = true;  // false if the budget ran out before a cycle was found or excluded
   std::optional<Cycle> cycle;
-  std::vector<VersionPair> versions;  // of each step of the cycle, whose order it is about
+  std::vector<VersionPair> versions;  // for each step of the cycle, the two versions behind it
 };
 
-// `known`: pairs that are taken for granted besides. `steps` is what may still be spent, and is
-// reduced. `orders` says whether the order of sessions and real time may close the cycle.
+// Searches for a cycle of write-write dependencies between acknowledged transactions (G0), the only
+// cycle that read uncommitted forbids. `known` adds constraints on the version order, and `orders`
+// says whether session and real-time edges may close the cycle.
+//
+// Indeterminate transactions are excluded, since at this level reads may show writes that never
+// committed. If the reads of a key contradict each other, a cycle may follow any one of them, but
+// only one. So further reads never remove a cycle, and the contradiction itself is not one. Cost:
+// linear if each key has one order; otherwise a breadth-first search over transactions and chosen
+// orders, deducted from the budget `steps`.
 DirtyWrites find_dirty_writes(const TransactionHistory& history, std::span<const VersionPair> known,
                               std::uint64_t& steps,
                               const CycleLimits& orders = {CycleRule::writes, false, false});
 
-// Lists that were read of keys whose reads contradict each other. Nobody knows which of them has
-// the order of the key, so each is looked at by itself, unless another one continues it.
-
+// A list as one transaction read it.
 struct ReadList {
   std::vector<std::uint32_t> versions;
   std::uint32_t reader;
 };
 
-// By key; none where all keys have an order. Cost: all that was read of these keys, and a sort.
+// For each key whose reads contradict each other, returns the lists that were read, except for
+// those that are a prefix of another. Any of them may be the true order. Cost: linear in the reads
+// of these keys, plus a sort.
 std::unordered_map<std::uint32_t, std::vector<ReadList>> contradictory_lists(
     const TransactionHistory& history);
 
-// What is wrong with one of them alone, of which other lists are no excuse: elements that nobody
-// wrote, that are in it twice, or that came without what their transaction had appended before.
+// Adds the anomalies that each contradictory list shows on its own: elements that were never
+// written, appear twice, or lack an earlier append of their transaction.
 void find_in_contradictions(const TransactionHistory& history, PlainFindings& findings);
 
 }  // namespace faultrig

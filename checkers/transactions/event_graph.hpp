@@ -13,11 +13,10 @@
 
 namespace faultrig {
 
-// What happens one after the other when transactions are executed, and what must come before
-// what. A transaction is one event, or two where it reads a snapshot of an earlier moment: its
-// snapshot (even) and its commit (odd). A level of isolation is kept where these can be put in an
-// order (Cerone, Gotsman, PODC 2016). Cost: linear in the dependencies.
-
+// The ordering constraints between the events of transactions. A transaction is one event, or at
+// snapshot levels two: its snapshot (even) and its commit (odd). An isolation level holds if the
+// events can be put in a total order (Cerone, Gotsman, PODC 2016). Cost: linear in the
+// dependencies.
 class EventGraph {
  public:
   EventGraph(const DependencyGraph& graph, const CycleLimits& limits)
@@ -46,7 +45,7 @@ class EventGraph {
     fill(count, edges, true, before_begin_, before_);
   }
 
-  // Levels that are kept when their events can be put in an order.
+  // Returns whether a level with this rule can be decided by ordering these events.
   static bool decides(CycleRule rule) {
     return rule == CycleRule::any || rule == CycleRule::items || rule == CycleRule::changes ||
            splits(rule);
@@ -54,12 +53,14 @@ class EventGraph {
 
   std::uint32_t snapshot_of(std::uint32_t node) const { return splits_ ? node * 2 : node; }
   std::uint32_t commit_of(std::uint32_t node) const { return splits_ ? node * 2 + 1 : node; }
-  // Where an earlier write of the same key has to be over.
+  // Returns the event of this transaction before which an earlier writer of the same key must
+  // commit.
   std::uint32_t write_of(std::uint32_t node) const {
     return is_prefix_ ? commit_of(node) : snapshot_of(node);
   }
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(after_begin_.size()) - 1; }
+  // These return the direct successors and predecessors of an event.
   std::span<const std::uint32_t> after(std::uint32_t event) const {
     return {after_.data() + after_begin_[event], after_begin_[event + 1] - after_begin_[event]};
   }
@@ -71,7 +72,8 @@ class EventGraph {
   static bool splits(CycleRule rule) {
     return rule == CycleRule::apart || rule == CycleRule::after_read;
   }
-  // Relays have both halves: one passes on to snapshots, one to commits.
+  // Returns whether such an edge leads to its target's commit and not to its snapshot. A relay has
+  // both events, and forwards to either.
   bool reaches_commit(Dependency kind) const {
     return is_missed(kind) || kind == Dependency::relay ||
            (is_prefix_ && kind == Dependency::write_write);
@@ -95,33 +97,32 @@ class EventGraph {
 
 // Constant-time reachability between any two events (Fidge, Mattern 1988).
 //
-// Idea: the events of one client come one after the other, and every event knows how far into each
-// client's its past goes. Clients are few; where they have no order, there is a bit for every pair.
-// Cost: the dependencies times the clients; the same in memory.
-
+// Idea: the events of one client form a chain, or lane, and every event has a vector clock over the
+// lanes, which are few. Without session order, there is one bit for each pair of events. Cost: the
+// dependencies times the clients, in time and in memory.
 class EventReach {
  public:
   struct Source {
     std::uint32_t event;
-    std::uint32_t lane;  // from 0; events of one lane lead to each other, in some order
+    std::uint32_t lane;  // from 0; the events of one lane are totally ordered
     friend auto operator<=>(const Source&, const Source&) = default;
   };
-  // `sources`: events that will be asked about; only these may be `from`. Without `has_lanes`
-  // theirs do not count.
+  // `sources` are the only events that may be passed as `from`. Their lanes are ignored unless
+  // `has_lanes`.
   EventReach(const EventGraph& events, std::span<const Source> sources, bool has_lanes,
              std::size_t max_bytes);
 
-  // Events, each after those that lead to it; those on cycles, and what they lead to, are left
-  // out.
+  // Returns the events in topological order, without those on or reachable from a cycle.
   static std::vector<std::uint32_t> sorted(const EventGraph& events);
 
-  // False: there is a cycle, or too much to keep; then nothing else may be asked.
+  // Returns false if the graph has a cycle or exceeds the memory limit. Reachability must not be
+  // queried then.
   bool is_ready() const { return is_ready_; }
   bool has_cycle() const { return has_cycle_; }
-  // As sorted() has them.
+  // Returns the events in topological order.
   std::span<const std::uint32_t> order() const { return order_; }
 
-  // An event leads to itself.
+  // Returns whether `to` is reachable from `from`, or equal to it.
   bool leads(std::uint32_t from, std::uint32_t to) const {
     const std::uint32_t lane = lane_of_[from];
     if (has_bits_) return (bits_[to * stride_ + lane / 64] >> (lane % 64) & 1) != 0;
@@ -138,10 +139,10 @@ class EventReach {
   bool has_cycle_ = false;
   bool has_bits_ = false;
   std::vector<std::uint32_t> order_;
-  std::vector<std::uint32_t> lane_of_;  // of an event; with bits, its number among the sources
-  std::vector<std::uint32_t> place_;    // in its lane, from 1
+  std::vector<std::uint32_t> lane_of_;  // for each event; with bits, its number among the sources
+  std::vector<std::uint32_t> place_;    // each event's position in its lane, from 1
   std::size_t stride_ = 0;
-  std::vector<std::uint32_t> past_;  // of an event, for each lane: how many of it come before
+  std::vector<std::uint32_t> past_;  // the vector clocks: for each event, one count for each lane
   std::vector<std::uint64_t> bits_;
 };
 

@@ -19,16 +19,14 @@
 
 namespace faultrig {
 
-// Whether transactions on registers keep causality: nobody reads a version after learning, from
-// others or before, that the key has a later one (Biswas, Enea, OOPSLA 2019).
+// Returns true if register transactions are causally consistent: none reads a version when a later
+// one is in its causal past (Biswas, Enea, OOPSLA 2019). Returns false if they are not, or the
+// check needs more than `max_bytes`.
 //
-// Idea: a transaction knows how far into each session it has seen, so it knows the last write of
-// each session to a key that it reads, and these come before the version that it read (Moldrup,
-// Pavlogiannis, PLDI 2025). Causality is kept when that goes round with nothing that was seen.
-// Cost: for each transaction and each read the number of sessions; the former in memory too.
-
-// False also where it takes more than `max_bytes` to tell. Requires registers, and `effects` of
-// them.
+// Idea: a transaction's vector clock gives the last write of each session to a key that it reads,
+// and these must precede the version that it read (Moldrup, Pavlogiannis, PLDI 2025). Causality
+// holds if those constraints form no cycle with the causal order. Cost: the number of sessions for
+// each transaction and each read; the former in memory too.
 bool keeps_causality(const TransactionHistory& history, const TransactionEffects& effects,
                      std::size_t max_bytes);
 

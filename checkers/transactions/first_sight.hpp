@@ -1,5 +1,5 @@
-// Levels that a history of registers is shown to keep without a graph of all that its transactions
-// missed: most histories of most databases.
+// A fast path that proves an isolation level for registers without building the graph of all
+// anti-dependencies. It succeeds for most histories of most databases.
 #pragma once
 
 #include <cstddef>
@@ -10,8 +10,9 @@
 
 namespace faultrig {
 
-// False says nothing. Requires registers without a known first version, no complaints and no
-// misses. `steps` is what may still be spent, and is reduced. Cost: nearly linear.
+// Returns true if `level` certainly holds; false is inconclusive. Requires a history of registers
+// with no known first version, no `complaints` and no `misses`. The work is deducted from the
+// budget `steps`. Cost: nearly linear.
 bool holds_by_quick_check(const TransactionHistory& history, IsolationLevel level,
                           std::size_t max_bytes, std::uint64_t& steps);
 

@@ -1,4 +1,4 @@
-// Levels of isolation, weak to strong, and which of them contain which.
+// The isolation levels, from weak to strong, and the cycles that each forbids.
 //
 //   read-uncommitted <= read-committed <= cursor-stability, monotonic-atomic-view <= read-atomic
 //   <= parallel-snapshot-isolation <= snapshot-isolation, update-serializable <= serializable
@@ -47,50 +47,54 @@ enum class IsolationLevel : std::uint8_t {
   strong_read_committed,
   strong_snapshot_isolation,
   strict_serializable,
-  // Added later, so that the numbers above stay. isolation_levels() has them in their order.
+  // These are out of order to keep the numbers above stable. isolation_levels() sorts them.
   strong_session_read_uncommitted,
   strong_read_uncommitted,
   update_atomic,
   causal_cerone,
 };
 
-// Weak before strong: none comes before one that it contains.
+// Returns all levels from weak to strong: each comes after those that it implies.
 const std::vector<IsolationLevel>& isolation_levels();
 std::string_view to_string(IsolationLevel level);
-// Also by other names of the field: "strong-serializable", "linearizable", "consistent-view" ...
+// Parses the name of a level or an alias, such as "strong-serializable", "linearizable" or
+// "consistent-view". Returns nullopt for an unknown name.
 std::optional<IsolationLevel> isolation_from(std::string_view name);
-// All that isolation_from takes, the levels' own first.
+// Returns all names that `isolation_from` accepts, the canonical ones first.
 std::vector<std::string> isolation_names();
 
-// Whether keeping `stronger` keeps `weaker`.
+// Returns whether every history that satisfies `stronger` also satisfies `weaker`.
 bool implies(IsolationLevel stronger, IsolationLevel weaker);
 
-// What a cycle of transactions looks like that a level forbids.
+// Which dependency cycles a level forbids, by their ww, wr and rw (anti-dependency) edges.
 enum class CycleRule : std::uint8_t {
-  writes,        // by write-write alone
-  dependencies,  // by write-write and write-read
-  causes,        // by write-read alone, and what the level adds
-  changes,       // like dependencies; or with what was missed of keys that the reader changed
-  own,           // like dependencies; or what a client missed of its own
-  causal,        // like dependencies; or with one read-write among causes
-  one_missed,    // and at most one read-write
-  after_read,    // and read-write only after write-read
-  apart,         // and read-write never after read-write
-  updates,       // any, with at most one transaction that only reads
-  items,         // any, but for what a predicate missed
+  writes,        // only ww edges (G0)
+  dependencies,  // only ww and wr edges (G1c)
+  causes,        // only wr edges, and the session or real-time edges of the level
+  changes,       // rw edges only on keys that the reader then wrote
+  own,           // no rw edge, or one by which a client missed its own write
+  causal,        // no rw edge, or one rw edge and no ww edge
+  one_missed,    // at most one rw edge (G-single)
+  after_read,    // no rw edge directly after a ww or rw edge
+  apart,         // no two adjacent rw edges (G-nonadjacent)
+  updates,       // any cycle with at most one read-only transaction
+  items,         // any cycle without a predicate anti-dependency (G2-item)
   any,
 };
+// The cycles that an isolation level forbids.
 struct CycleLimits {
   CycleRule rule;
-  bool has_sessions;   // the order of a session counts as one comes after the other
-  bool has_real_time;  // and so does that of acknowledgement and beginning
+  bool has_sessions;   // they may include session edges
+  bool has_real_time;  // they may include real-time edges
 };
 CycleLimits limits_of(IsolationLevel level);
-// Whether the level asks besides that whoever sees a transaction sees all of it.
+// Returns whether the level is a variant of monotonic atomic view: after seeing one write of a
+// transaction, a reader must see all of them.
 constexpr bool is_monotonic_view(IsolationLevel level) {
   return level == IsolationLevel::monotonic_atomic_view ||
          level == IsolationLevel::strong_session_monotonic_atomic_view;
 }
+// Returns whether the level is a variant of monotonic atomic view or of read atomic.
 constexpr bool is_view(IsolationLevel level) {
   return is_monotonic_view(level) || level == IsolationLevel::read_atomic ||
          level == IsolationLevel::strong_session_read_atomic;

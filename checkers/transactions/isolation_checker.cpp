@@ -23,9 +23,9 @@ namespace faultrig {
 // which it fails, and that read tries its next writer. When a read has none left, bisection finds
 // the earlier choice that is to blame (backjumping).
 // Cost: a check of the history for each attempt; exponential at worst, so the budget limits it.
-
-// Requires that the level is not broken while all of `history.open_reads` are open. `budget.steps`
-// is reduced by what was spent.
+//
+// Requires that the level is not violated while all of `history.open_reads` are open. The work is
+// deducted from `budget.steps`.
 Validity search_writers(const TransactionHistory& history, IsolationLevel level,
                         const Assumptions& assumptions, CheckBudget& budget);
 

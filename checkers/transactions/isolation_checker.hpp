@@ -1,12 +1,12 @@
 // Checks a history of transactions against every isolation level at once.
 //
-// Broken is what certain edges alone refute. A level holds when an order of all versions is known
-// under which nothing speaks against it: read from lists, or, where reads leave it open, searched
-// for (order_search.hpp) and then checked like any other. Where that search ends
-// without an order, the level is broken; a cycle shows it where the order of versions that is
-// certain at this level closes one.
-// Reads that may have seen one of several versions are guessed or searched (isolation_checker.cpp).
-// Cost: linear when there is no cycle; else what the search for the shortest cycles takes.
+// A level is violated if the edges that are certain refute it. It holds if there is a complete
+// version order without an anomaly. Lists reveal that order; where reads leave it open, it is
+// searched for (order_search.hpp) and then verified. If the search proves that none exists, the
+// level is violated, and a cycle is reported if the order that the level forces has one. For a read
+// that may have seen one of several versions, the version is guessed or searched for.
+//
+// Cost: linear if there is no cycle; otherwise that of the search for the shortest cycles.
 #pragma once
 
 #include <cstdint>
@@ -26,43 +26,49 @@ namespace faultrig {
 
 struct GuessedReads;
 
+// The verdict on every isolation level, with the anomalies that were found.
 struct IsolationAnswer {
   struct Found {
     IsolationLevel forbidden_from;  // the weakest level that forbids the cycle
     Cycle cycle;
-    std::string name;                        // where it is not that of the cycle alone
-    std::vector<VersionPair> versions = {};  // of dirty writes: what each step is about
-    bool is_of_level = false;  // it rests on an order of writes that only this level demands
+    std::string name;                        // empty unless it differs from `cycle_name`
+    std::vector<VersionPair> versions = {};  // for G0, the two versions behind each step
+    bool is_of_level = false;  // it depends on a version order that only this level forces
   };
 
-  std::vector<Validity> of_level;  // by number of the level
-  std::vector<Found> cycles;       // no two alike, the weakest level first
-  PlainFindings plain;
-  // Orders of versions that no read tells, and that cycles above rely on; sorted.
+  std::vector<Validity> of_level;  // indexed by IsolationLevel
+  std::vector<Found> cycles;       // distinct, the weakest level first
+  PlainFindings plain;             // the anomalies that need no cycle
+  // Constraints on the version order that `cycles` rely on, and that no read shows directly;
+  // sorted.
   std::vector<VersionPair> pairs;
-  std::vector<IsolationLevel>
-      without_order;             // broken, as no order of the writes explains the reads
-  std::string why_unknown;       // of levels that are neither broken nor shown to hold
-  std::size_t transactions = 0;  // that took effect
+  // The levels that are violated because no version order explains the reads.
+  std::vector<IsolationLevel> without_order;
+  std::string why_unknown;       // why some levels are undecided
+  std::size_t transactions = 0;  // the number of committed transactions
   std::size_t edges = 0;
-  // Illustrates a level of `without_order` that no choice of versions for the absent rows keeps.
+  // An example for a level in `without_order` that no choice of versions for the absent rows
+  // satisfies; may be null.
   std::shared_ptr<const GuessedReads> guessed;
 
   Validity operator[](IsolationLevel level) const {
     return of_level[static_cast<std::size_t>(level)];
   }
-  // Broken levels that contain no other broken one; levels that hold and are in no other that does.
+  // Returns the violated levels that imply no other violated level.
   std::vector<IsolationLevel> weakest_broken() const;
+  // Returns the satisfied levels that no other satisfied level implies.
   std::vector<IsolationLevel> strongest_kept() const;
 };
 
-// A history with the likeliest version for each absent row (absent_rows.hpp), and its answer.
+// A history with the likeliest version for each absent row (absent_rows.hpp), and the result of
+// checking it.
 struct GuessedReads {
   TransactionHistory history;
   IsolationAnswer answer;
 };
 
-// `asked`: where this level holds, levels that do not follow from it may stay unknown.
+// Checks the history against all levels. If the level `asked` holds, levels that it does not imply
+// may be left unknown.
 IsolationAnswer check_isolation(const TransactionHistory& history, const CheckBudget& budget,
                                 const Assumptions& assumptions = {},
                                 std::optional<IsolationLevel> asked = std::nullopt);

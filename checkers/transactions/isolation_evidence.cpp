@@ -14,14 +14,12 @@
 
 namespace faultrig {
 
-// Finds the reads that show that one version of a key came before another, so that a cycle can name
-// its witnesses.
+// A read that proves that one version of a key precedes another, which a cycle can cite.
 //
-// A list's witness read the one version with the other behind it, or without it, since lists grow
-// at their ends. A register's witness read the later version after it had seen the writer of the
-// earlier one, or something that came of that: had that been the later one, it would have
-// missed it. Cost: linear for each pair, beside a graph that is made for the first one.
-
+// A list's witness read the earlier version followed by the later one, or without it, since lists
+// grow at their ends. A register's witness read the later version after it had seen the writer of
+// the earlier one, directly or indirectly; in the opposite order its read would be stale. Cost:
+// linear for each pair, plus a graph that is built on first use.
 struct OrderWitness {
   // The last one read the key as `shown`. For a register the others lead from the writer of the
   // earlier version to that reader, each seen by the next one, or followed by it in its session;

@@ -1,5 +1,6 @@
-// The anomalies of a history with the operations that show them, and for every step of a cycle
-// what was read and written. Cost: a scan of the transactions concerned and of their keys.
+// Builds the evidence for a violated isolation level: each anomaly with its operations, and the
+// reads and writes behind each step of a cycle. Cost: a scan of the transactions involved and of
+// their keys.
 #pragma once
 
 #include "checkers/evidence.hpp"

@@ -1,5 +1,6 @@
-// The checks of isolation_checker.hpp for one choice of writers: a read that is still open counts
-// as not made, so `valid` says nothing about it.
+// The checks of isolation_checker.hpp for reads whose writer is known or has been chosen, and the
+// queries on a history that they need. A read whose version is still open is ignored, so `valid`
+// says nothing about it. The queries are linear, apart from a sort.
 #pragma once
 
 #include <cstdint>
@@ -12,26 +13,25 @@
 
 namespace faultrig {
 
+// Like `check_isolation`, but ignores the reads whose version is still open.
 IsolationAnswer check_known_reads(const TransactionHistory& history, const CheckBudget& budget,
                                   const Assumptions& assumptions,
                                   std::optional<IsolationLevel> asked);
 
-// One level, without looking for evidence. `budget.steps` is reduced by what was spent.
+// Checks one level, without collecting evidence. The work is deducted from `budget.steps`.
 Validity decide_level(const TransactionHistory& history, IsolationLevel level,
                       const Assumptions& assumptions, CheckBudget& budget);
 
-// Facts about a whole history that the isolation checker needs. Cost: linear, but for a sort.
-
-// By number of the transaction.
+// Returns for each transaction whether it is read-only.
 std::vector<bool> transactions_that_only_read(const TransactionHistory& history);
-// All of them, by the end of their operations.
+// Returns all transactions in order of completion.
 std::vector<std::uint32_t> order_of_ends(const TransactionHistory& history);
-// Whether no two reads of a list contradict each other.
+// Returns whether the reads of every list agree on its order.
 bool has_all_orders(const TransactionHistory& history);
-// Whether there are two writers of one key whose order no read tells.
+// Returns whether some key has two writers whose order no read reveals.
 bool leaves_order_open(const TransactionHistory& history);
 
-// The first of its complaints as a sentence, with the number of the others. Requires one.
+// Describes the first of `history.complaints`, which must not be empty, and counts the others.
 std::string first_complaint(const TransactionHistory& history);
 
 }  // namespace faultrig

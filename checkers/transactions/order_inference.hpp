@@ -1,10 +1,10 @@
-// Which versions must come before which for a level of isolation to hold, where reads do not tell
-// (registers, appends that nobody read): pruning before any search.
+// Infers the version order that an isolation level forces, where reads do not reveal it (registers,
+// and appends that were never read). This prunes the search.
 //
-// Idea: of two versions of a key one came first. If that one's writer, or somebody who read it,
-// comes after what the other order would have come before, it was not so. Every pair that this
-// settles may settle more, so it goes round until nothing changes (Tan et al., OSDI 2020; Huang et
-// al., VLDB 2023). Cost: for each key the square of its writers, a few times.
+// Idea: two versions of a key must be ordered one way or the other. If the ww and rw edges of one
+// order would close a cycle, the other is forced. Each forced pair may force more, so this repeats
+// until nothing changes (Tan et al., OSDI 2020; Huang et al., VLDB 2023). Cost: a few rounds, each
+// quadratic in the writers of each key.
 #pragma once
 
 #include <cstdint>
@@ -21,50 +21,51 @@ namespace faultrig {
 
 struct InferredOrder {
   enum class Kind {
-    open,     // nothing speaks against the level so far; `pairs` may still close a cycle
-    cycle,    // `pairs` close a cycle: it does not hold
-    too_much  // for the budget
+    open,     // no violation so far, though `pairs` may still close a cycle
+    cycle,    // `pairs` close a cycle, so the level is violated
+    too_much  // the budget ran out
   };
   Kind kind = Kind::too_much;
-  std::vector<VersionPair> pairs;  // sorted; whatever else is certain follows from them
-  std::vector<VersionPair> open;   // nobody knows which of the two came first
+  std::vector<VersionPair> pairs;  // the forced pairs, sorted; all others follow from them
+  std::vector<VersionPair> open;   // the pairs that are still unordered
 };
 
 struct InferenceLimits {
   CycleLimits level;
-  // Only what was seen counts, so that one round is enough: for causal consistency.
+  // Only read dependencies count, so one round is enough. This is for causal consistency.
   bool is_one_round = false;
   std::size_t max_bytes;
 };
 
-// `known`: pairs that are taken for granted. `steps` is what may still be spent, and is reduced.
+// Infers the forced pairs of versions, starting from those in `known`. The work is deducted from
+// the budget `steps`.
 InferredOrder infer_order(const TransactionHistory& history, const VersionReaders& readers,
                           const std::vector<VersionPair>& known, const InferenceLimits& limits,
                           std::uint64_t& steps);
-// The same for causal consistency of registers.
+// Like `infer_order`, for causal consistency of registers.
 InferredOrder infer_causes(const TransactionHistory& history, std::size_t max_bytes,
                            std::uint64_t& steps, bool has_sessions = true);
 
-// What atomic visibility says of the order of versions (Biswas, Enea, OOPSLA 2019): who saw a
-// transaction in one key and read another key that it wrote as somebody else's, read a later
-// version, or would have missed a write of what it saw.
-//
-// Cost: for each transaction and whom it saw, the smaller of what was read and what was written.
-
+// A variant of atomic visibility.
 struct ViewRule {
-  // Only reads that come after the transaction was seen count, as for monotonic atomic view; else
-  // all, as for read atomic.
+  // If true, seeing a transaction constrains only later reads (monotonic atomic view); otherwise it
+  // constrains all reads (read atomic).
   bool only_afterwards;
-  // What a client did before counts as seen.
+  // A client's earlier transactions count as seen.
   bool has_sessions;
 };
-// The rule of a level that is_view(). Other levels get that of read atomic.
+// Returns the variant for a level that satisfies `is_view`, and that of read atomic for any other.
 constexpr ViewRule view_of(IsolationLevel level) {
   return {is_monotonic_view(level), level == IsolationLevel::strong_session_read_atomic};
 }
 
-// The pairs of versions of registers that such views order. Nothing when somebody saw a transaction
-// and a key that it wrote as nobody had written it: then no order helps.
+// Returns the version order that atomic visibility forces on registers (Biswas, Enea, OOPSLA 2019).
+// If a reader saw a write of T, and read a different version of another key that T wrote, that
+// version must follow T's. Returns nullopt if it read the initial version, which no order can
+// explain.
+//
+// Cost: for each reader and each transaction that it saw, the smaller of the read set and the write
+// set.
 std::optional<std::vector<VersionPair>> pairs_seen_together(const TransactionHistory& history,
                                                             const ViewRule& rule);
 

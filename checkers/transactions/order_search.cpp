@@ -15,15 +15,13 @@
 
 namespace faultrig {
 
-// Decides in which order versions were written where nothing is certain: a search over pairs of
-// versions that learns from every contradiction (conflict-driven clause learning, Marques-Silva and
-// Sakallah 1999, with cycles as its theory).
+// Orders the pairs of versions that inference left open, by conflict-driven clause learning
+// (Marques-Silva and Sakallah 1999) with acyclicity as its theory.
 //
-// Idea: each pair that is open gets an order, first that in which the events stand anyhow, which is
-// nearly always right. An order brings edges; when one would close a cycle, the pairs on the
-// cycle cannot all be ordered as they are. That is learnt for good, and the search goes back to
-// where it matters. Complete: without an order, and within the budget, there is none.
-
+// Idea: each open pair first gets the order that its events already have, which is nearly always
+// right. That adds edges. If one would close a cycle, the choices on the cycle cannot all hold; the
+// search learns that as a clause and backjumps. It is complete: if it ends within the budget
+// without an order, none exists.
 class OrderChoices {
  public:
   enum class Answer { found, impossible, out_of_budget };

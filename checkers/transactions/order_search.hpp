@@ -1,9 +1,9 @@
-// Looks for an order in which transactions could have been executed at a level of isolation,
-// where reads leave the order of versions open (registers, appends nobody read): first what is
-// certain (order_inference.hpp), then a search over the rest (order_search.cpp).
+// Searches for a commit order that satisfies an isolation level, where reads leave the version
+// order open (registers, and appends that were never read). It first infers the forced pairs
+// (order_inference.hpp), and then searches over the rest.
 //
-// Deciding this is NP-complete (Papadimitriou 1979; Biswas and Enea, OOPSLA 2019); histories of
-// databases leave little to search.
+// The problem is NP-complete (Papadimitriou 1979; Biswas and Enea, OOPSLA 2019), but the histories
+// of real databases leave little to search.
 #pragma once
 
 #include <cstdint>
@@ -20,36 +20,37 @@ namespace faultrig {
 struct OrderAnswer {
   enum class Kind { found, impossible, out_of_budget };
   Kind kind = Kind::out_of_budget;
-  std::vector<std::uint32_t> order;  // of commits, when one was found
-  std::vector<VersionPair> pairs;    // certain at this level
-  std::size_t open = 0;              // pairs that are not
+  std::vector<std::uint32_t> order;  // the transactions in commit order, if one was found
+  std::vector<VersionPair> pairs;    // the version order that this level forces
+  std::size_t open = 0;              // the number of pairs that it leaves open
 };
 
-// Requires a level that EventGraph::decides(). `known`: pairs that are taken for granted. `steps`
-// is what may still be spent, and is reduced.
+// Searches for a commit order that respects the pairs in `known`. Requires a rule for which
+// `EventGraph::decides` is true. The work is deducted from the budget `steps`.
 OrderAnswer find_order(const TransactionHistory& history, const std::vector<VersionPair>& known,
                        const CycleLimits& limits, std::size_t max_bytes, std::uint64_t& steps);
 
-// An order of events that is kept up while edges come and go (Pearce and Kelly, JEA 2007).
+// A topological order of events that is maintained as edges are added and removed (Pearce and
+// Kelly, JEA 2007).
 //
-// An edge that fits the order costs nothing; another one moves only the events between its ends. An
-// edge that closes a cycle is not added, and says which owners of edges the cycle needs.
-
+// An edge that fits the order costs nothing, and any other moves only the events between its ends.
+// Each edge has an owner, a tag by which the caller learns which of its choices caused a cycle.
 class GrowingOrder {
  public:
-  static constexpr std::uint32_t nobody = ~std::uint32_t{0};  // owns what is certain
+  static constexpr std::uint32_t nobody = ~std::uint32_t{0};  // the owner of the fixed edges
 
-  // `certain` must outlive this; `order`: its events, each after those that lead to it.
+  // `certain` holds the fixed edges and must outlive this object. `order` is a topological order of
+  // it.
   GrowingOrder(const EventGraph& certain, std::span<const std::uint32_t> order);
 
-  // False, and nothing happens, when `to` leads to `from`. `steps` is reduced by what was looked
-  // at.
+  // Adds an edge. Returns false and changes nothing if it would close a cycle. The work is deducted
+  // from `steps`.
   bool add(std::uint32_t from, std::uint32_t to, std::uint32_t owner, std::uint64_t& steps);
-  // After an edge was refused: who owns the others on the cycle, each once.
+  // Returns the distinct owners of the other edges on the cycle, after `add` has returned false.
   std::span<const std::uint32_t> owners_on_cycle() const { return owners_; }
 
   std::size_t added() const { return edges_.size(); }
-  // Takes back the last edges until there are so many.
+  // Removes the most recent edges until `count` added ones remain.
   void take_back_to(std::size_t count);
 
   std::uint32_t place_of(std::uint32_t event) const { return place_[event]; }
@@ -57,7 +58,7 @@ class GrowingOrder {
  private:
   struct Edge {
     std::uint32_t from, to, owner;
-    std::uint32_t next_after, next_before;  // others of the same event; `nobody` ends
+    std::uint32_t next_after, next_before;  // the next outgoing and incoming edges, or `nobody`
   };
   struct Visit {
     std::uint32_t event;
@@ -73,7 +74,7 @@ class GrowingOrder {
   const EventGraph& certain_;
   std::vector<std::uint32_t> place_;
   std::vector<Edge> edges_;
-  std::vector<std::uint32_t> first_after_, first_before_;  // edge of an event
+  std::vector<std::uint32_t> first_after_, first_before_;  // each event's first edge out and in
   std::vector<std::uint32_t> seen_;                        // by event: the last search that met it
   std::uint32_t search_ = 0;
   std::vector<Visit> ahead_, back_;

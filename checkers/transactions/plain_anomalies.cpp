@@ -196,8 +196,6 @@ class ReadScan {
   std::vector<std::uint32_t> aborted_of_;  // of a key: who read last what a failed one wrote
 };
 
-// Anomalies between two transactions: what one saw of the other, and what both did to one key.
-
 using transaction_numbers::none;
 constexpr std::uint32_t before_first = TransactionHistory::initial;
 
@@ -255,6 +253,8 @@ class KeyReads {
   std::vector<std::uint32_t> fewest_;
 };
 
+// Finds anomalies between two transactions: what one saw of the other, and what both did to one
+// key.
 class PairScan {
  public:
   PairScan(const TransactionHistory& history, PlainFindings& findings)

@@ -1,6 +1,5 @@
-// What single reads show that no order of transactions explains, and what two transactions did to
-// one key: anomalies that need no cycle. Names are the field's (Adya 1999; Kingsbury, Alvaro
-// 2020).
+// Finds the anomalies that need no cycle search, because one read or a pair of transactions shows
+// them. The names follow Adya 1999, and Kingsbury and Alvaro 2020.
 #pragma once
 
 #include <cstdint>
@@ -13,53 +12,54 @@
 namespace faultrig {
 
 enum class PlainAnomaly : std::uint8_t {
-  unwritten_read,      // of a value that nobody wrote
-  cyclic_versions,     // what is taken for granted of a key puts its versions into no order
+  unwritten_read,      // a read of a value that was never written
+  cyclic_versions,     // the assumptions give a key a cyclic version order
   duplicate_elements,  // one append, twice in a list
-  torn_writes,         // appends of one transaction in another order, or one without the one before
-  incompatible_order,  // two reads of a list of which none continues the other
-  aborted_read,        // G1a: of what a failed transaction wrote
-  intermediate_read,   // G1b: of what its writer wrote over later
-  dirty_update,        // a write after a failed one, which is in its list or was read before it
+  torn_writes,         // a transaction's appends are reordered, or an earlier one is missing
+  incompatible_order,  // two reads of a list, neither of which is a prefix of the other
+  aborted_read,        // G1a: a read of a failed transaction's write
+  intermediate_read,   // G1b: a read of a value that its writer later overwrote
+  dirty_update,        // a write builds on a failed one, in its list or by reading it
   future_read,         // a transaction sees what it writes later
-  lost_update,         // two transactions read one version first and wrote the key
-  vanished,            // first it saw a transaction, then a key without what that wrote
+  lost_update,         // two transactions read the same version and then wrote the key
+  vanished,            // a reader saw one write of a transaction, and then missed another
   fractured_read,      // the same in any order
-  internal,            // a transaction does not see what it wrote, or reads a key in two ways
-  forgotten_write,     // a client reads a key without what it had written to it before
-  predicate_miss,      // a read by a predicate without a key all of whose versions match
-  predicate_mismatch,  // a read by a predicate with a row that does not match
+  internal,            // a transaction misses its own write, or its reads of a key differ
+  forgotten_write,     // a client misses a write of its own earlier transaction
+  predicate_miss,      // a predicate read omits a key all of whose versions match
+  predicate_mismatch,  // a predicate read returns a row that does not match
 };
 
 std::string_view to_string(PlainAnomaly anomaly);
-// The weakest level that forbids it.
+// Returns the weakest level that forbids the anomaly.
 IsolationLevel forbidden_from(PlainAnomaly anomaly);
 
 struct PlainFinding {
   PlainAnomaly anomaly;
   std::uint32_t key;
-  std::uint32_t version;  // that it is about; `none` or `initial` where there is none
+  std::uint32_t version;  // the version involved; `none` or `initial` if there is none
   std::uint32_t transaction;
-  std::uint32_t other = TransactionHistory::none;    // the writer, or whoever saw something else
-  std::uint32_t witness = TransactionHistory::none;  // who read what neither of them did
+  std::uint32_t other = TransactionHistory::none;    // the writer, or the conflicting reader
+  std::uint32_t witness = TransactionHistory::none;  // a third transaction, whose read shows it
 };
 
 struct PlainFindings {
-  std::vector<PlainFinding> first;    // of each kind, in order of kinds
-  std::vector<std::uint64_t> counts;  // of these
+  std::vector<PlainFinding> first;    // the first finding of each kind, in order of kinds
+  std::vector<std::uint64_t> counts;  // the total for each entry of `first`
   void add(const PlainFinding& finding);
 };
 
-// Whether the level forbids one of them.
+// Returns whether the level forbids any of the findings.
 bool is_plainly_broken(const PlainFindings& findings, IsolationLevel level);
 
-// Those that single reads show. Cost: linear.
+// Adds the anomalies that single reads show. Cost: linear.
 void find_in_reads(const TransactionHistory& history, PlainFindings& findings);
-// Versions that contradict the assumptions (assumptions.hpp), and rows that a query got wrong.
+// Adds the versions that contradict the assumptions (assumptions.hpp), and the rows that a query
+// got wrong.
 void find_in_assumptions(const TransactionHistory& history,
                          const std::vector<std::uint32_t>& contradictions, PlainFindings& findings);
-// Those between two transactions (plain_anomalies.cpp). All of them lie on cycles, so only
-// `suspects` are looked at, in the order of their numbers.
+// Adds the anomalies between two transactions, such as lost updates. All of these lie on cycles, so
+// only `suspects` are examined, in order of their numbers.
 void find_between(const TransactionHistory& history, const std::vector<std::uint32_t>& suspects,
                   PlainFindings& findings);
 

@@ -23,13 +23,13 @@ struct RowPredicate {
   bool matches(const Value& row) const;
 };
 
-// Nothing for a predicate of another form.
+// Parses a predicate. Returns nullopt for an unsupported form.
 std::optional<RowPredicate> row_predicate_from(const Value& text);
 
-// The version that a delete writes. No client can write it.
+// Returns the tombstone value that a delete writes. No client can write it.
 const Value& deleted_row();
 
-// Never negative. Nil if the row is not an integer.
+// Returns `row` modulo `modulus`, which is never negative; nil if the row is not an integer.
 Value remainder_of(const Value& row, std::int64_t modulus);
 
 }  // namespace faultrig

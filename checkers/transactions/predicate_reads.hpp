@@ -1,5 +1,14 @@
-// Prepares a history for the isolation checker: recognizes transactions, finds the initial value of
-// keys, and translates predicate reads.
+// Prepares a history for the isolation checker: translates predicate reads into reads of single
+// registers, and determines the initial values of keys.
+//
+//   [:rp [:= 5] {:x 5}]        the rows that match a predicate (predicate.hpp)
+//   [:insert :x 1] [:delete :x]
+//   {:f :init, :value {:x 0}}  what keys hold before the other transactions
+//
+// Idea (Adya 1999; Elle's closed predicates): a query has read the rows that it returns. For every
+// other key it has read a version that does not match (absent_rows.hpp). So phantoms lie on cycles
+// like everything else. A key that never matches adds no constraint, and an index by value skips
+// it. Cost: for each query, linear in the keys that match it at some time.
 #pragma once
 
 #include <span>
@@ -10,20 +19,9 @@
 
 namespace faultrig {
 
-// Translates predicate reads into reads of single registers.
-//
-//   [:rp [:= 5] {:x 5}]        the rows that match a predicate (predicate.hpp)
-//   [:insert :x 1] [:delete :x]
-//   {:f :init, :value {:x 0}}  what keys hold before the other transactions
-//
-// Idea (Adya 1999; Elle's closed predicates): a query has read the rows that it returns. For every
-// other key it has read a version that does not match (absent_rows.hpp). So phantoms lie on cycles
-// like everything else. A key that never matches says nothing, and an index by value skips it.
-// Cost: for each query, linear in the keys that match it at some time.
-
-// Whether it is a step of a transaction that only this file knows.
+// Returns whether the value is a predicate read, an insert or a delete.
 bool is_about_predicates(const Value& text);
-// {:f :init, :value {:x 0}}.
+// Returns whether the operation sets initial values, like {:f :init, :value {:x 0}}.
 bool sets_up_keys(const Operation& operation);
 
 // The steps of a plain transaction that stand for one query: a read of each row that it returned,
@@ -36,29 +34,27 @@ struct PlainQuery {
 };
 
 struct PlainTransactions {
-  std::vector<Operation> operations;  // as many as there were
+  std::vector<Operation> operations;  // one for each original operation
   std::vector<TransactionHistory::Miss> misses;
   std::vector<PlainQuery> queries;
   std::vector<TransactionHistory::Complaint> complaints;
 };
-// `initial`: as for transaction_history().
+// Rewrites predicate reads, inserts and deletes as reads and writes of registers. `initial` is as
+// for `transaction_history`.
 PlainTransactions without_predicates(std::span<const Operation> operations,
                                      const Value& initial = {});
 
-// What keys hold before their first write.
-
-// Whether a list that was read has first what its key held from the start. True where that is no
-// list.
+// Returns whether the list `told`, which was read, starts with the key's initial list `held`.
+// Returns true if `held` is not a list.
 bool begins_with(const Value& told, const Value& held);
 
-// What registers read as, where nobody told it: many databases start with 0 or an empty text in
-// place of nil. Takes that for the start of all keys of a history in which no register was read as
-// nil, if nobody wrote it to any key, and nothing else was read that nobody wrote.
+// Infers the initial value of registers, since many databases start with 0 or "" in place of nil,
+// and sets `history.start`. It does so only if no read returned nil, the value was never written,
+// and no other unwritten value was read.
 void find_start(TransactionHistory& history);
 
-// What an operation `init` wrote (predicate_reads.hpp) is the first version of its keys: the order
-// of such a register has this one version, and all others come after it. If several wrote a key,
-// the first in the history counts.
+// Makes the value that an `init` operation wrote the first version of its key, which all others
+// follow. If several wrote a key, the first in the history counts.
 void put_init_first(TransactionHistory& history);
 
 }  // namespace faultrig

@@ -11,10 +11,9 @@
 
 namespace faultrig {
 
-// Which versions of registers come first for reasons of time alone: when a transaction can have
-// taken effect, and from when to when each version was there at least. Cost: n log n.
-
-// As events of the history. What reads a version comes after its writer, which narrows both.
+// When each transaction can have taken effect, as event indices. A reader follows the writer of its
+// version, which narrows both. These bounds let real time alone order most versions. Cost: O(n log
+// n).
 struct TimeBounds {
   struct Span {
     std::int64_t earliest;  // nothing of it lies before; of a version: something lies after

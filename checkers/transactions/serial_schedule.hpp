@@ -1,14 +1,14 @@
-// An order of transactions on registers that explains all reads and keeps real time, found by
-// carrying them out one after the other.
+// A greedy search for a serial order of register transactions that explains all reads and respects
+// real time.
 //
-// Idea: next comes one that reads what is there, and writes over nothing that somebody still has to
-// read; of several the one that has to be over first. Most writes stand in an order anyhow: a
-// version whose write or read has ended before a write or read of another one began is the earlier
-// (Gibbons and Korach 1997). Where nothing can come next, every transaction waits for another one.
-// Those that had a choice cannot all be right: the last of them is taken back, and remembers whom
-// it has to wait for as long as the others stand.
-// Cost: nearly linear in histories of databases. order_search.hpp decides where this finds no
-// answer.
+// Idea: execute next a transaction that reads the current state and overwrites no version that
+// another still has to read. Among several, pick the one that must finish first. Real time already
+// orders most writes: a version precedes another if one of its writes or reads ended before one of
+// the other's began (Gibbons and Korach 1997). If no transaction can run, they wait for each other,
+// so an earlier choice was wrong. The latest choice involved is undone, and that transaction
+// remembers what to wait for while the other choices remain.
+//
+// Cost: nearly linear for real databases. If this finds no order, order_search.hpp decides.
 #pragma once
 
 #include <cstdint>
@@ -19,10 +19,9 @@
 
 namespace faultrig {
 
-// Transactions that took effect, in an order that makes the history strictly serializable; nothing
-// when there is none, or none was found soon. Requires registers, and `effects` of them. `steps` is
-// what may still be spent, and is reduced: by half at most, so that something is left for an exact
-// procedure.
+// Returns the committed transactions in a strictly serializable order, or nullopt if none was found
+// quickly. Requires a history of registers. It spends at most half of the budget `steps`, to leave
+// some for an exact search.
 std::optional<std::vector<std::uint32_t>> serial_schedule(const TransactionHistory& history,
                                                           const TransactionEffects& effects,
                                                           std::uint64_t& steps);

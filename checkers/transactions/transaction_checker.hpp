@@ -1,5 +1,5 @@
 // Checks transactions on lists or registers against an isolation level (isolation.hpp). The verdict
-// also tells the weakest levels that are broken and the strongest that hold.
+// also names the weakest levels that are violated and the strongest that hold.
 #pragma once
 
 #include <memory>
@@ -11,16 +11,16 @@
 
 namespace faultrig {
 
-// Among the statistics of a verdict: what it took for granted, "that keys start as 0".
+// The name of the statistic that lists a verdict's assumptions, such as "that keys start as 0".
 inline constexpr std::string_view assumed_for_verdict = "assumed";
 
 struct IsolationAnswer;
 
-// The verdict on one level. If the level is broken, `transactions` must have its operations.
+// Builds the verdict on one level. If the level is violated, `transactions.operations` must be set.
 Verdict isolation_verdict(const TransactionHistory& transactions, const IsolationAnswer& answer,
                           IsolationLevel level, const Assumptions& assumptions);
 
-// `initial`: nil, or a map of what keys held before the first transaction.
+// Returns a checker for one level. `initial` is nil, or a map of the keys' initial values.
 std::unique_ptr<Checker> make_transaction_checker(IsolationLevel level, const Value& initial = {},
                                                   const Assumptions& assumptions = {});
 

@@ -11,20 +11,18 @@
 
 namespace faultrig {
 
-// What committed transactions do to the keys as a whole: which version each read before it wrote
-// the key itself, and which it left behind. Cost: linear.
-
-// Versions with the initial ones of all keys behind them.
+// A version of a key. The initial versions of all keys are numbered after the written ones.
 struct KeyVersion {
   std::uint32_t key;
   std::uint32_t version;
 };
 
-// What each transaction read before it wrote the key itself, and what it left behind.
+// The external reads and writes of each committed transaction: the versions that it read before
+// writing the key itself, and its final write to each key.
 struct TransactionEffects {
   std::vector<std::uint32_t> reads_begin, writes_begin;
   std::vector<KeyVersion> reads, writes;
-  // One transaction read two versions of a key, or not what it had written itself.
+  // Some transaction read two versions of a key, or missed its own write.
   bool is_contradictory = false;
 
   std::span<const KeyVersion> reads_of(std::uint32_t transaction) const {
@@ -37,7 +35,7 @@ struct TransactionEffects {
   }
 };
 
-// The transactions that took effect and read a version, in order of invocation.
+// An index from each version to the committed transactions that read it, in order of invocation.
 class VersionReaders {
  public:
   VersionReaders(const TransactionHistory& history, const TransactionEffects& effects);
@@ -50,27 +48,27 @@ class VersionReaders {
   std::vector<std::uint32_t> begin_, readers_;
 };
 
-// Whether somebody who took effect wrote each version that was read, where it is not the first.
+// Returns whether every version that was read is an initial one or has a committed writer.
 bool are_writers_known(const TransactionHistory& history, const TransactionEffects& effects);
 
-// `orders` may be nullptr for registers. Without `has_predicates`, what a predicate did not match
-// does not count as read.
+// Computes the external reads and writes. `orders` may be nullptr for registers. Without
+// `has_predicates`, rows that a predicate did not match do not count as read. Cost: linear.
 TransactionEffects transaction_effects(const TransactionHistory& history,
                                        const VersionOrders* orders, bool has_predicates = true);
 
-// Only reads, and of these all after which the transaction wrote the key itself: what cursor
-// stability protects.
+// Returns only the reads after which the same transaction wrote the key. These are the reads that
+// cursor stability protects.
 TransactionEffects reads_before_changes(const TransactionHistory& history,
                                         const VersionOrders& orders);
 
-// What began and what ended, one after the other, of the transactions that took effect.
-
+// The invocation or completion of a committed transaction.
 struct TransactionMoment {
-  std::uint32_t transaction = TransactionHistory::none;  // `none`: nothing of these
+  std::uint32_t transaction = TransactionHistory::none;  // `none` for any other event
   bool is_end = false;
 };
 
-// By the index of the event, which is dense in a history. Cost: linear in the largest.
+// Returns the invocations and completions of committed transactions, indexed by event. Cost: linear
+// in the number of events.
 inline std::vector<TransactionMoment> moments_of(const TransactionHistory& history) {
   std::int64_t latest = -1;
   for (const TransactionHistory::Life& life : history.lives) {

@@ -22,9 +22,8 @@
 
 namespace faultrig {
 
-// Has the values of operations fetched from memory some operations before they are read. They are
-// trees that lie all over the memory, and whoever meets them one by one waits most of the time.
-
+// Prefetches the values of upcoming operations. They are trees scattered over memory, so reading
+// them one by one would mostly wait for cache misses.
 class ValuesAhead {
  public:
   // The operations are transactions: lists of lists.
@@ -81,23 +80,18 @@ class ValuesAhead {
   std::span<const Operation> operations_;
 };
 
-// Values that are written more than once to a key.
+// Gives each write of a repeated value its own version, so that a repeat that is never read does no
+// harm. A register read of such a value is left open, for isolation_checker.cpp; in a list it is
+// added to `complaints`. Cost: linear.
 //
-// Each write becomes a version of its own, so a repeat that nobody reads costs nothing. A read of
-// such a value from a register is left open, for isolation_checker.cpp. In a list it is a
-// complaint. Cost: linear.
-
 // Requires the repeated versions to be marked as ambiguous, and the orders of lists to be known.
-// `also_read`: elements of lists that fit no order.
+// `also_read` holds the elements of lists that fit no order.
 void split_repeated_values(TransactionHistory& history, std::span<const std::uint32_t> also_read,
                            bool starts_as_nil);
 
-// Transactions that are only a part of a history, such as those in Elle's explanation of a cycle.
-//
-// A cycle among them is a cycle of the whole history. But a value that none of them wrote is no
-// anomaly, since its writer may not be shown: such a read leaves the verdict unknown.
-
-// Turns every read of a value without a writer into a complaint. Cost: linear.
+// Adds every read of a value without a writer to `complaints`, which makes the verdict unknown.
+// This is for an excerpt, such as Elle's explanation of a cycle. Its cycles are cycles of the whole
+// history, but a missing writer may simply not be shown. Cost: linear.
 void excuse_missing_writers(TransactionHistory& history);
 
 namespace {

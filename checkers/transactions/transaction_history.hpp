@@ -9,10 +9,10 @@
 //   registers  ["w", k, v], ["r", k, v]: a read shows its version alone. Reads by a predicate are
 //              reads of registers (predicate_reads.hpp)
 //
-// A value that is written twice to a key is two versions (transaction_history.cpp). Where an answer
-// does not fit its request, a complaint says so and what depends on it is left out. Transactions
-// have the numbers of their operations. Cost: linear in all that was read; a read takes 16 bytes
-// here, however long its list is.
+// A value that is written twice to a key is two versions. If a response does not match its request,
+// this is recorded in `complaints`, and whatever depends on it is left out. Transactions have the
+// numbers of their operations. Cost: linear in the size of the reads; a read takes 16 bytes here,
+// however long its list is.
 #pragma once
 
 #include <cstdint>
@@ -32,44 +32,45 @@ struct TransactionHistory {
 
   enum class Kind { lists, registers };
 
+  // One read or write within a transaction.
   struct Access {
     std::uint32_t key;
-    // Written, or read: of a list the last element. A read of a key before its first write has
-    // `initial`, and one that tells nothing `none`.
+    // The version that was written or read; for a list, its last element. It is `initial` for a
+    // read before the first write, and `none` for a read that reveals nothing.
     std::uint32_t version;
-    std::uint32_t length;  // of a list that was read: how many versions it shows
+    std::uint32_t length;  // for a read of a list, its number of elements
     bool is_write;
-    bool is_unmatched = false;     // read as what a predicate did not match (predicate_reads.hpp)
-    bool continues_query = false;  // one query made this read and the one before, in no order
+    bool is_unmatched = false;     // a row that a predicate did not match (predicate_reads.hpp)
+    bool continues_query = false;  // it belongs to the same query as the previous read
   };
   struct Version {
-    const Value* value;  // in the history
+    const Value* value;  // points into the history
     std::uint32_t key;
-    std::uint32_t writer;    // `none`: nobody in this history, or several
-    std::uint32_t position;  // in the order of the key; `none`: no read shows it
-    bool is_last;            // of what its transaction wrote to the key
+    std::uint32_t writer;    // `none` if no transaction wrote it, or several did
+    std::uint32_t position;  // in the key's version order; `none` if no read shows it
+    bool is_last;            // it is its transaction's final write to the key
     bool is_ambiguous;       // written more than once
   };
   struct Key {
     const Value* name;
-    // In `order`: the versions of a list, as its longest read has them; of a register the one that
-    // is known to be the first, if any.
+    // The key's range in `order`. For a list these are the versions of its longest read, and for a
+    // register the version that is known to be first, if any.
     std::uint32_t order_begin = 0;
     std::uint32_t order_end = 0;
     std::uint32_t longest_reader = none;
-    // The first two whose lists contradict each other, maybe one that read twice; then `order` is
-    // no order of the key.
+    // The first two transactions whose reads of the list contradict each other; they may be the
+    // same. If they are set, `order` is not valid for this key.
     std::uint32_t one_reader = none;
     std::uint32_t other_reader = none;
   };
-  // What an operation says of clients and time, apart from the values that lie between.
+  // The process, interval and outcome of a transaction.
   struct Life {
     ProcessId process;
-    std::int64_t begin;  // event of the invocation
-    std::int64_t end;    // of the completion, or Operation::never
+    std::int64_t begin;  // the event index of the invocation
+    std::int64_t end;    // that of the completion, or Operation::never
     Outcome outcome;
   };
-  // A rule that the history or an answer breaks, so that not everything in it can be checked.
+  // Something malformed in a transaction or its response, which prevents a complete check.
   struct Complaint {
     std::uint32_t transaction;
     std::string words;
@@ -77,28 +78,28 @@ struct TransactionHistory {
 
   Kind kind = Kind::lists;
   bool has_real_time = true;  // false: only the order of each process is known
-  // Those of the history, not owned. If it was built from a compact history, they are absent until
-  // an anomaly has to be explained.
+  // The original operations, not owned. For a compact history they are absent until an anomaly has
+  // to be explained.
   std::span<const Operation> operations;
-  std::vector<Life> lives;                    // of the operations
-  std::vector<std::uint32_t> accesses_begin;  // of a transaction; one more than there are
+  std::vector<Life> lives;                    // one for each transaction
+  std::vector<std::uint32_t> accesses_begin;  // offsets into `accesses`, plus the end
   std::vector<Access> accesses;               // in the order of the transaction
   std::vector<Version> versions;
   std::vector<Key> keys;
-  std::vector<std::uint32_t> order;
-  // It took effect: its client was told so, or somebody saw what it wrote.
+  std::vector<std::uint32_t> order;  // the known version order of each key; see Key
+  // For each transaction, whether it was acknowledged or a read observed one of its writes.
   std::vector<bool> is_committed;
   std::vector<Complaint> complaints;  // the first few
   std::uint64_t more_complaints = 0;
-  // Somebody may have written what no invocation tells.
+  // Some transaction may have written values that its invocation does not show.
   bool has_unknown_writes = false;
-  // Something else than transactions was done, such as `trim`, and nobody knows what it changed.
-  // Then there is a complaint about it.
+  // The history has operations other than transactions, such as `trim`, whose effect is unknown.
+  // They are also reported in `complaints`.
   bool has_other_operations = false;
-  std::vector<Value> initial_names;  // of keys that were said to hold something
-  // What registers read as before their first write, where that is no nil; in the history.
+  std::vector<Value> initial_names;  // the keys that were given an initial value
+  // The initial value of registers, which points into the history; nullptr if it is nil.
   const Value* start = nullptr;
-  // What operations with predicates mean in reads and writes; empty where there are none.
+  // The operations with predicates rewritten as reads and writes; empty if there are no predicates.
   std::vector<Operation> plain_operations;
   // A row that a query is wrong about, whichever version it read.
   struct Miss {
@@ -112,7 +113,7 @@ struct TransactionHistory {
     Kind kind = Kind::always_matches;
   };
   std::vector<Miss> misses;
-  // A list that was read without what its key had been said to hold from the start.
+  // A read of a list that does not start with its key's declared initial elements.
   struct ForeignList {
     std::uint32_t transaction;
     std::uint32_t version;  // stands for the whole list
@@ -123,12 +124,12 @@ struct TransactionHistory {
     std::uint32_t transaction;
     std::uint32_t access;
     std::uint32_t candidates;  // index into `equal_versions`
-    bool is_absence = false;   // it found no row (absent_rows.hpp); else its value is repeated
+    bool is_absence = false;   // true: it found no row (absent_rows.hpp); false: a repeated value
   };
   std::vector<OpenRead> open_reads;
   std::vector<std::vector<std::uint32_t>> equal_versions;  // each may include `initial`
 
-  // Adds a complaint, or counts it if there are enough.
+  // Records a malformed transaction. Beyond the first few, it only counts them.
   void complain(std::uint32_t transaction, std::string words);
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(lives.size()); }
@@ -159,29 +160,29 @@ namespace transaction_numbers {
 inline constexpr std::uint32_t none = TransactionHistory::none;
 }
 
-// Whether the operations are transactions: lists of reads, writes and appends.
+// Returns whether the operations are transactions: lists of reads, writes and appends.
 bool has_transactions(std::span<const Operation> operations);
-// Whether one of these appends to a list.
+// Returns whether any transaction appends to a list.
 bool has_appends(std::span<const Operation> operations);
 
-// What a history of them is about: a list that was read, or an append, makes it one of lists.
+// Returns `lists` if any transaction appends or reads a list, and otherwise `registers`.
 TransactionHistory::Kind kind_of(std::span<const Operation> operations);
-// Whether there are operations of other names beside them, such as `trim`. A transaction that was
-// asked for nonsense is none of these.
+// Returns whether there are operations of other names among the transactions, such as `trim`.
+// Malformed transactions do not count.
 bool has_others_between(std::span<const Operation> operations);
 
-// Whether the file numbers its events, and far more precede the first than its clients and a
-// nemesis can explain.
+// Returns whether the history seems to be an excerpt: its first event has a far higher index than
+// its clients and a nemesis can explain.
 bool begins_in_the_middle(std::span<const Operation> operations);
 
-// Sets `is_committed`, and `is_last` of each version. `also_read`: the elements of lists that fit
-// no order.
+// Sets `is_committed`, and `is_last` of each version. `also_read` holds the versions that were read
+// in lists that fit no order.
 void settle_commits(TransactionHistory& history, std::span<const std::uint32_t> also_read);
 
-// The operations must outlive the result, and so must `initial`: nil, or a map of what keys held
-// before the first transaction. Throws std::invalid_argument for another one. Without
-// `starts_as_nil` a register that reads as nil tells nothing; without `has_real_time` only the
-// order of each process does. In an excerpt, the writer of a value may be missing.
+// Converts operations to a TransactionHistory. `initial` is nil or a map of the keys' initial
+// values; anything else throws std::invalid_argument. Both arguments must outlive the result.
+// Without `starts_as_nil`, a register read of nil is ignored. Without `has_real_time`, only the
+// order within each process counts. In an excerpt, the writer of a value may be missing.
 TransactionHistory transaction_history(std::span<const Operation> operations, const Value& initial,
                                        bool starts_as_nil = true, bool has_real_time = true,
                                        bool is_excerpt = false);

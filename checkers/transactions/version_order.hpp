@@ -1,10 +1,10 @@
-// The order of the versions of each key, as far as it is known: a chain, and after it versions of
-// which only that is known.
+// The known version order of each key: a totally ordered chain, followed by "open" versions whose
+// order among themselves is unknown.
 //
-// A list that was read is a chain; appends that no read shows come after it. Registers tell only
-// their initial version. A caller with a guess, or a solution, gives every version a rank, and then
-// nothing is open. Only versions of committed transactions count, and only those that one
-// transaction wrote. Cost: linear; a sort for ranks.
+// A list that was read is a chain, and appends that no read shows are open. For a register only the
+// initial version is known. A caller with a guess or a solution can rank every version, and then
+// none is open. Only versions with a single, committed writer count. Cost: linear, plus a sort for
+// ranks.
 #pragma once
 
 #include <compare>
@@ -23,26 +23,29 @@ struct VersionPair {
   friend auto operator<=>(const VersionPair&, const VersionPair&) = default;
 };
 
-// Ranks for VersionOrders: versions in the order of their transactions; those of one, as it wrote
-// them.
+// Returns a rank for each version, given an order of transactions. The versions of one transaction
+// keep the order in which it wrote them.
 std::vector<std::uint32_t> ranks_of(const TransactionHistory& history,
                                     const std::vector<std::uint32_t>& order);
 
 class VersionOrders {
  public:
-  // `ranks`, by number of the version: of two that no read puts in order the smaller comes first.
-  // Empty: they stay open.
+  // `ranks` has an entry for each version, and orders those that no read does, the lowest first. If
+  // it is empty, they stay open.
   VersionOrders(const TransactionHistory& history, std::span<const std::uint32_t> ranks);
 
+  // Returns the versions of a key whose order is known, in that order.
   std::span<const std::uint32_t> chain_of(std::uint32_t key) const {
     return {chain_.data() + chain_begin_[key], chain_begin_[key + 1] - chain_begin_[key]};
   }
+  // Returns the versions of a key that follow its chain in an unknown order.
   std::span<const std::uint32_t> open_of(std::uint32_t key) const {
     return {open_.data() + open_begin_[key], open_begin_[key + 1] - open_begin_[key]};
   }
-  // How many versions of the chain a read shows; `none` when it shows none, or an open one.
+  // Returns the length of the prefix of the chain that a read observed; `none` if its version is
+  // unknown or open.
   std::uint32_t place_of(const TransactionHistory::Access& read) const;
-  // In the chain; `none` for an open version, and for one that does not count.
+  // Returns a version's index in its chain; `none` if it is open or does not count.
   std::uint32_t position_of(std::uint32_t version) const { return position_[version]; }
 
  private:
@@ -56,7 +59,7 @@ class VersionOrders {
   std::vector<std::uint32_t> open_begin_;
   std::vector<std::uint32_t> open_;
   std::vector<std::uint32_t> position_;
-  // For a list: how many versions of the chain its first 0, 1, 2 ... elements are.
+  // For each prefix of a list, how many of its elements are in the chain.
   std::vector<std::uint32_t> shown_;
 };
 

@@ -1,7 +1,7 @@
-// Numbers for keys, and for the values written to them: open addressing over what the history holds
-// already, so that millions of versions cost no copy. Whole numbers written to one key lie side by
-// side, as clients count them, so that the keys in use stay in the processor's cache.
-// Cost: O(1) expected for each call.
+// Assigns dense numbers to keys, and to the values written to them. The hash table uses open
+// addressing and points into the history, so millions of versions need no copy. Consecutive
+// integers written to one key get adjacent slots, which keeps the active keys in the processor's
+// cache. Cost: O(1) expected for each call.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace faultrig {
 
 class KeyNumbers {
  public:
-  // The number of the key; the next one for a new key.
+  // Returns the number of the key, assigning the next one if the key is new.
   std::uint32_t number_of(const Value& key);
   std::uint32_t size() const { return next_; }
 
@@ -22,12 +22,12 @@ class KeyNumbers {
   static constexpr std::size_t max_small = std::size_t{1} << 22;
   std::uint32_t& place_of(const Value& name);
 
-  std::vector<std::uint32_t> small_;  // one more than the number of a small whole key; 0 for none
+  std::vector<std::uint32_t> small_;  // for each small integer key, its number plus 1, or 0
   std::unordered_map<Value, std::uint32_t> others_;
   std::uint32_t next_ = 0;
 };
 
-// From (key, value) to a number that is the caller's; keeps pointers to the values.
+// Maps (key, value) to a version number. The values must outlive the table.
 class VersionTable {
  public:
   static constexpr std::uint32_t none = ~std::uint32_t{0};
@@ -36,21 +36,22 @@ class VersionTable {
     std::uint32_t number;
     bool is_new;
   };
-  // The number of the value, or the next one (0, 1, 2 ...).
+  // Returns the number of the version, assigning the next one (0, 1, 2 ...) if it is new.
   Found insert(std::uint32_t key, const Value& value);
+  // Returns the number of the version, or `none`.
   std::uint32_t find(std::uint32_t key, const Value& value) const;
-  // So many values are to come, so that the table need not grow step by step.
+  // Reserves space for this many values.
   void reserve(std::size_t values);
 
  private:
   struct Entry {
     const Value* value;
     std::uint32_t key;
-    std::uint32_t place;  // of the slot where it would like to be, in a table of any size
+    std::uint32_t place;  // the hash that selects its preferred slot
   };
   struct Slot {
     std::uint32_t number = none;
-    std::uint32_t tag = 0;  // differs for nearly all others
+    std::uint32_t tag = 0;  // more bits of the hash, which rule out most other values
   };
   struct Hash {
     std::uint32_t place, tag;
