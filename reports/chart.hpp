@@ -19,13 +19,13 @@
 
 namespace faultrig {
 
-// Fault bands, throughput, latency, clocks where they were wrong, and a lane for each node: answers
-// as a histogram, failures and unknown outcomes as ticks below, the operations of the core marked.
-// Empty without operations.
+// Draws the whole run: fault bands, throughput, latency, any clock skew, and a lane for each node.
+// A lane shows responses as a histogram, failed and indeterminate operations as ticks, and the
+// operations of the counterexample. Returns an empty string if there are no operations.
 std::string overview_chart(const Report& report);
 
-// An arrow between two operations, given by their event indices: why one came before the other, or
-// should have been seen by it.
+// An arrow between two operations, given by their event indices. It shows why one precedes the
+// other, or should have been visible to it.
 struct Tie {
   enum class Kind { same_process, read_it, missed_it };
   std::int64_t from;
@@ -34,54 +34,55 @@ struct Tie {
   friend bool operator==(const Tie&, const Tie&) = default;
 };
 
-// Operations as bars, one row each, below the first few `faults`, if any. Events stand in their
-// order and at equal distances, so that what overlapped is seen however long the pauses were; times
-// are written below. `impossible` (an event index) stands out. Each bar is a link to "#op=EVENT".
-// Empty without operations; says how many are left out where there are many. `labels`: of
-// operations that are not to be called by what they did, by event. Where there are `ties`, rows are
-// numbered from 1.
+// Draws operations as bars, one in each row, below the first few `faults`, which may be null.
+// Events are evenly spaced, with their times below, so that overlaps are visible however long the
+// pauses were. Each bar links to "#op=EVENT". If there are too many, it says how many are omitted;
+// with none it returns an empty string.
+//
+// `impossible` is the event index of the operation to highlight. `labels` overrides the text of
+// bars, by event index. If there are `ties`, the rows are numbered from 1.
 std::string close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
                            const ActiveFaults* faults,
                            const std::map<std::int64_t, std::string>& labels = {},
                            std::span<const Tie> ties = {});
 
-// The steps of a story by the event of the operation that they tell: a drawing shows their numbers.
+// Maps an operation's event index to the number of the explanation's step that mentions it.
 using StepNumbers = std::map<std::int64_t, std::size_t>;
 
-// Marks that stand for what a line of the story speaks of as a whole.
+// The names of groups of marks in a chart, which a sentence can refer to (Sentence::marks).
 inline constexpr std::string_view lost_marks = "lost";
 inline constexpr std::string_view wrong_marks = "wrong";
 
-// What each read of all accounts of a bank came to, over time; wrong ones stand out beside the line
-// of the right total. Equal ones close together are one mark. Empty where all were right. Linear.
+// Plots the total of each bank read over time, and highlights those that differ from `total`.
+// Nearby equal reads share a mark. Returns an empty string if all are correct. Cost: linear.
 std::string totals_chart(std::span<const Operation> operations, std::int64_t total,
                          const RunRecord* record, const StepNumbers& steps = {});
 
-// For each node (or process, where nodes are not known) what it acknowledged into a set or a queue,
-// over time: what is there in the end, and what is lost. Empty where nothing is. Linear.
+// Plots the acknowledged elements of a set or queue over time, and marks the lost ones. Each node
+// has a row, or each process if nodes are unknown. Returns an empty string if none was lost. Cost:
+// linear.
 std::string lost_chart(std::span<const Operation> operations, const RunRecord* record,
                        const StepNumbers& steps = {});
 
-// Two or more versions side by side that should be one: from the write that made each to those who
-// showed it in the end. `operations`: the writes, where they are known, and the reads.
+// Draws diverged versions side by side, each from its write to the final reads that returned it.
+// `operations` holds the reads, and the writes if they are known.
 std::string versions_chart(std::span<const Operation> operations);
 
-// The class of a fault family in the style sheet: its name, or "other".
+// Returns the CSS class of a fault family: its name, or "other".
 std::string family_class(const std::string& family);
-// Instants on a time axis: 1, 2 or 5 times a power of ten apart, at most `most` of them.
+// Returns at most `most` ticks for a time axis, spaced by 1, 2 or 5 times a power of ten.
 std::vector<Time> axis_ticks(Time from, Time to, std::size_t most);
 
-// The wall clocks of the nodes over the run, as one strip of the overview: how far each was from
-// the true time. The scale is linear up to a millisecond and logarithmic beyond, since clocks are
-// wrong by milliseconds or by hours. Cost: linear in the readings.
-// Implemented in clock_chart.cpp.
-
+// The strip of the overview that plots each node's clock offset over the run.
 struct ClockStrip {
-  std::string lines;          // SVG: one path a node, named by its title
-  std::string ahead, behind;  // the largest offset each way, "3600 s"; empty: none was
+  std::string lines;          // one SVG path for each node, with its name as the title
+  std::string ahead, behind;  // the largest offset each way, like "3600 s"; empty if none
 };
 
-// Between `top` and `top` + `height`; `x_of` places an instant. Empty lines without readings.
+// Draws the clock offsets between `top` and `top + height`; `x_of` maps a time to an x coordinate.
+// The scale is linear up to a millisecond and logarithmic beyond, since offsets range from
+// milliseconds to hours. `lines` is empty if there are no readings. Cost: linear in the readings.
+// Implemented in clock_chart.cpp.
 ClockStrip clock_strip(const RunRecord& record, const std::function<double(Time)>& x_of, double top,
                        double height);
 

@@ -1,5 +1,4 @@
-// A cycle of transactions that must each come before the next, as a picture for the report: drawn
-// by Graphviz, every edge with its reason in words.
+// Draws a dependency cycle of transactions with Graphviz, and labels each edge with its reason.
 //
 // Cost: milliseconds for the handful of transactions of a contradiction. One drawing at a time,
 // since Graphviz keeps global state.
@@ -11,8 +10,8 @@
 
 namespace faultrig {
 
-// An <svg> element; empty where the evidence has no cycle, or Graphviz cannot draw (it is missing
-// its plug-ins): the story tells the same in words.
+// Returns an <svg> element. It is empty if the anomaly has no cycle or Graphviz lacks its plug-ins;
+// the text of the report has the same information.
 std::string cycle_graph(const NotIsolated::Anomaly& anomaly);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// What clients still got done while a fault was active, and outside of all faults: whether a run
-// tried the target under faults, or only waited for them to end.
+// Counts the operations that succeeded during each fault. This shows whether a run exercised the
+// target under faults, or only waited for them to end.
 //
 // Cost: O((n + f) log n) for n operations and f faults.
 #pragma once
@@ -18,8 +18,8 @@ namespace faultrig {
 using CountByKind = std::map<std::string, std::uint64_t>;
 
 struct FaultActivity {
-  // Operations that succeeded within a fault's window (completed in it), by kind; one entry a
-  // fault, in the order of the records. A kind that never succeeded there is not listed.
+  // For each fault, in order, the operations that completed successfully while it was active. Kinds
+  // with a count of 0 are omitted.
   std::vector<CountByKind> during;
   CountByKind under_any;  // completed while at least one fault was active
 };
@@ -27,7 +27,7 @@ struct FaultActivity {
 FaultActivity fault_activity(std::span<const Operation> operations,
                              std::span<const FaultRecord> faults);
 
-// "12 read, 3 write", or "nothing".
+// Formats the counts: "12 read, 3 write", or "nothing".
 std::string counts_words(const CountByKind& counts);
 
 }  // namespace faultrig

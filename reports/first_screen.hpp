@@ -1,5 +1,5 @@
-// What a terminal shows of a run: the verdict, why, and what to do next, on one screen of some 40
-// lines. The tables behind it are those of text.hpp; story.txt and the page have everything.
+// The short terminal report of a run: the verdict, the reason and what to do next, in about 40
+// lines. text.hpp has the detailed tables, and story.txt and the HTML page have everything.
 #pragma once
 
 #include <cstddef>
@@ -11,20 +11,21 @@
 
 namespace faultrig {
 
-// Something that the reader may do: {"smallest case", "faultrig shrink runs/0001-raft_kv"}.
+// A suggested command: {"smallest case", "faultrig shrink runs/0001-raft_kv"}.
 struct NextStep {
   std::string label;
   std::string command;
-  std::string remark = {};  // below the command: what it costs or cannot do
+  std::string remark = {};  // its cost or limits, printed below it; may be empty
 };
 
+// The options of the short terminal report.
 struct Screen {
   std::size_t width = 98;  // columns
   bool colour = false;
   std::vector<NextStep> next = {};
 };
 
-// Ends in a newline. Whatever came from users and nodes is made fit to be shown.
+// Returns the short terminal report, ending in a newline. Text from users and nodes is escaped.
 std::string first_screen(const Report& report, const Story& told, const Screen& screen);
 
 }  // namespace faultrig

@@ -8,16 +8,16 @@
 
 namespace faultrig {
 
-// A line a submission: name, points, then the points of every item. RFC 4180; a text that a
-// spreadsheet would take for a formula begins with an apostrophe. An ungraded item is blank, and
-// then so is the total.
+// Returns CSV (RFC 4180) with a row for each submission: its name, its total and the points of each
+// item. Text that a spreadsheet would take for a formula gets a leading apostrophe. An ungraded
+// item is blank, and then so is the total.
 std::string grades_csv(const std::vector<Grade>& grades);
-// Who shares a mistake: a line for each finding of an item, the most frequent first, with the
-// submissions that lost the item by it.
+// Returns CSV with a row for each finding of an item, the most frequent first, and the submissions
+// that failed because of it.
 std::string mistakes_csv(const std::vector<Grade>& grades);
-// A suite a submission, a case an item.
+// Returns JUnit XML with a suite for each submission and a case for each item.
 std::string grades_junit(const std::vector<Grade>& grades);
-// One page in the form of all pages: a row a submission, each lost point with its story.
+// Returns an HTML page with a row for each submission and an explanation of each failed item.
 std::string grades_html(const std::vector<Grade>& grades);
 
 }  // namespace faultrig

@@ -9,24 +9,28 @@
 
 namespace faultrig {
 
+// The statistics of one hour of a long run.
 struct Hour {
   int number = 1;
-  std::uint64_t seconds = 0;  // that have passed of it
-  std::uint64_t served = 0;   // of these, with an update that succeeded
+  std::uint64_t seconds = 0;  // elapsed in this hour
+  std::uint64_t served = 0;   // how many of those seconds had a successful update
   std::uint64_t ok = 0, failed = 0, unknown = 0;
-  std::uint64_t faults = 0;        // that struck in it
-  std::uint64_t memory_bytes = 0;  // the most that faultrig has held so far
-  std::uint64_t disk_bytes = 0;    // that the run folder takes, the nodes' data included
+  std::uint64_t faults = 0;        // injected in this hour
+  std::uint64_t memory_bytes = 0;  // faultrig's peak memory so far
+  std::uint64_t disk_bytes = 0;    // the size of the run folder, including the nodes' data
 };
 
-// "hour 3: 7011380 ok, 185712 failed, 2122 unknown; updates in 3391 of 3600 s; 3102 faults; ..."
+// Returns a progress line: "hour 3: 7011380 ok, 185712 failed, 2122 unknown; updates in 3391 of
+// 3600 s; 3102 faults; ..."
 std::string hour_line(const Hour& hour);
 Value to_value(const Hour& hour);
 
-// "7080000 earlier operations judged and dropped; the history is whole from 3480.000 s on"
+// Describes how many operations were checked and then dropped, and from when on the history is
+// complete.
 std::string dropped_words(const DroppedRecord& dropped);
 
-// `title`: what runs. `state`: a clause on how far the checking has come.
+// Returns an HTML page of all hours. `title` names the run, and `state` says how far checking has
+// got.
 std::string hours_page(const std::string& title, const std::string& state,
                        std::span<const Hour> hours);
 

@@ -1,6 +1,6 @@
-// report.html: one self-contained page, for a browser without a network. Verdict, story, pictures,
-// faults with their evidence, node logs, the command that repeats it. Everything from outside is
-// escaped.
+// Renders report.html, a self-contained page that needs no network. It has the verdict, the
+// explanation, charts, the faults with their evidence, node logs and the command to reproduce the
+// run. All untrusted text is escaped.
 #pragma once
 
 #include <string>
@@ -11,9 +11,10 @@ namespace faultrig {
 
 std::string html_report(const Report& report);
 
-// What may run in such a page, and where it may ask: a content security policy.
+// Returns the page's content security policy. Only the page of a run in progress may contact its
+// server.
 std::string page_policy(bool is_running);
-// What the script of the page draws from, anew: for a run that goes on.
+// Returns fresh data for the page's script, while the run is in progress.
 std::string live_payload(const Report& report);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// verdict.json: what a program wants to know of a run.
+// Writes verdict.json, the machine-readable result of a run.
 //
 //   {"validity":"invalid","exit_code":1,"checkers":[{"name","validity","procedure","reasons":[...],
 //    "statistics":{...},"evidence":{...},"why_unknown":{"cause","subject"}}],
@@ -14,16 +14,18 @@
 
 namespace faultrig {
 
-// Indented, ends in a newline.
+// Returns the content of verdict.json, indented and ending in a newline.
 std::string verdict_json(const Report& report);
 
-// An operation as evidence shows it; times in nanoseconds of the run.
+// Converts an operation to JSON as evidence shows it. Times are nanoseconds since the start of the
+// run.
 Value to_value(const Operation& operation);
 Value to_value(const Evidence& evidence);
-// A list of chapters; operations by the event indices of their invocations.
+// Converts an explanation to a list of chapters, which refer to operations by the event indices of
+// their invocations.
 Value to_value(const Story& story);
 
-// JSON with two spaces of indentation a level and a newline at the end.
+// Formats JSON with two spaces for each level and a final newline.
 std::string indented_json(const Value& value);
 
 }  // namespace faultrig

@@ -1,10 +1,10 @@
-// The verdicts as JUnit XML, one test case a checker: invalid is a failure, unknown an error, since
-// a run that showed nothing must not turn a build green.
+// Writes verdicts as JUnit XML, with a test case for each checker. Invalid is a failure and unknown
+// is an error, since a run that proved nothing must not turn a build green.
 //
-// A case has one name in all releases, classname "faultrig.raft_kv register" and name
-// "linearizable", by which CI systems follow it and filters find it. The name of its suite says the
-// faults and the backend as well: of cases that agree in all three GitLab keeps one. The time of
-// the run is shared evenly, so that sums are right.
+// Case names are stable across releases, such as classname "faultrig.raft_kv register" and name
+// "linearizable", so that CI systems can track and filter them. The suite's name also includes the
+// faults and the backend, because GitLab merges cases that agree in all three names. The run's
+// duration is divided evenly among the cases, so that sums are right.
 #pragma once
 
 #include <string>
@@ -16,8 +16,8 @@ namespace faultrig {
 
 std::string junit_xml(const Report& report);
 
-// The same in parts, where several histories are checked: a suite for each, or for the file that
-// was none, and the document around them.
+// These build a document for several histories: a <testsuite> for each report or unreadable file,
+// and the document that encloses them.
 std::string junit_suite(const Report& report);
 std::string junit_suite(const std::string& file, const std::string& error);
 std::string junit_document(const std::vector<std::string>& suites);

@@ -1,5 +1,5 @@
-// The ladder of a history in words: the strongest promises that hold, of all of it and of each
-// object, and for every promise whether it holds and if not why.
+// Checks a history against every consistency model, and reports the strongest that hold for the
+// whole history and for each key.
 #pragma once
 
 #include <string>
@@ -10,8 +10,9 @@
 
 namespace faultrig {
 
-// Indented lines. Cost: that of every checker, twice where there are several keys; the budget is
-// that of one promise for the whole, and is shared out among the keys after that.
+// Returns indented lines that say for each consistency model whether it holds, and if not, why.
+// Cost: that of every checker, twice if there are several keys. `budget` applies to each model for
+// the whole history, and is then divided among the keys.
 std::string ladder_words(const History& history, std::string_view model, const Value& initial,
                          const CheckBudget& budget);
 

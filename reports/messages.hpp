@@ -1,8 +1,8 @@
-// How many messages a system sends for what it does, and how long it takes until everybody sees
-// what was added: the figures by which authors of Maelstrom programs compare them.
+// Reports messages per operation and the time until additions are visible everywhere, the figures
+// by which Maelstrom programs are compared.
 //
-// An operation is one that a client asked for, reads and failed ones included; messages between
-// servers are those between nodes and with services. Source: Maelstrom,
+// Every client request counts as an operation, including reads and failures. Server messages are
+// those between nodes, and between nodes and services. Source: Maelstrom,
 // src/maelstrom/net/checker.clj.
 #pragma once
 
@@ -13,9 +13,9 @@
 
 namespace faultrig {
 
-// In sentences; none where nobody counted and nothing was added.
+// Returns the figures as sentences; empty if messages were not counted and nothing was added.
 std::vector<std::string> message_words(const Report& report);
-// Nil where nobody counted.
+// Returns the message counts as JSON; nil if messages were not counted.
 Value messages_value(const Report& report);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// What every report is made from: the record of a run (absent for `faultrig check FILE`), its
-// operations and the verdicts. Reports turn facts into words and pictures; they check nothing and
+// The input of every report: the record of a run (absent for `faultrig check FILE`), its operations
+// and the verdicts. Reports only turn these facts into text and charts; they check nothing and
 // touch no file.
 #pragma once
 
@@ -15,19 +15,19 @@ namespace faultrig {
 
 class Transcript;
 
-// Borrowed; must outlive the call it is given to.
+// A view of a run's results. Everything that it points to must outlive it.
 struct Report {
   const RunRecord* record = nullptr;  // nullptr: only a history was checked
   std::span<const Operation> operations;
   std::span<const Verdict> verdicts;
-  Validity validity = Validity::unknown;  // the worst of all
+  Validity validity = Validity::unknown;  // the worst of all verdicts
   int exit_code = 0;
   std::string source = {};    // the file of a history that was checked alone; may be empty
-  std::string not_read = {};  // why the run could not be read: what there is was not checked
-  bool is_running = false;    // the run goes on: nothing is checked yet
-  const MessageLog* messages = nullptr;  // what was said in the run, where somebody knows
-  const NodeLogs* logs = nullptr;        // what its nodes wrote, likewise
-  // What the reader of the history left out or took for granted.
+  std::string not_read = {};  // why the run could not be loaded and checked; normally empty
+  bool is_running = false;    // the run is in progress, so nothing is checked yet
+  const MessageLog* messages = nullptr;  // the network messages; nullptr if not recorded
+  const NodeLogs* logs = nullptr;        // the nodes' logs; nullptr if not available
+  // What the history's parser skipped or assumed.
   std::span<const std::string> notes = {};
   const Transcript* transcript = nullptr;  // what the clients sent, if the run has recorded it
 };

@@ -14,13 +14,13 @@ namespace faultrig {
 
 // One distinct failure, and the smallest run that shows it.
 struct SearchFinding {
-  std::string check;  // "linearizable"
-  std::string name;   // "linearizable: stale read"
-  std::uint64_t runs = 0;
+  std::string check;       // "linearizable"
+  std::string name;        // "linearizable: stale read"
+  std::uint64_t runs = 0;  // the number of runs that showed it
   std::vector<std::string> reasons = {};
   std::string folder = {};    // of that run, relative to LiveSearchReport::folder
   std::string settings = {};  // "register, 3 nodes, 10 s, snapshot_entries = 16"
-  std::string command = {};   // which runs its plan again
+  std::string command = {};   // the command that runs its plan again
   std::vector<FaultRecord> faults = {};
   std::size_t first_size = 0;  // the number of faults in the run that found it
   // How often the plan was run again, and how many of these runs showed the finding.
@@ -29,7 +29,7 @@ struct SearchFinding {
   std::optional<Time> failed_at = {};
   Time length{};                   // until the end of the main phase
   std::string explanation = {};    // from the run's report, with the log lines that it quotes
-  std::uint64_t stopped_runs = 0;  // which had its symptom, and did not get the full wait
+  std::uint64_t stopped_runs = 0;  // runs with its symptom that were stopped before the full wait
 };
 
 // A failure that faultrig's fast clocks or trapped system calls may have caused.
@@ -40,11 +40,11 @@ struct SearchUnconfirmed {
   std::string folder;  // of the first run, relative to LiveSearchReport::folder
 };
 
-// Runs that have one warning, or one cause for their lack of a verdict.
+// A group of runs with the same warning, or the same reason for having no verdict.
 struct SearchNote {
   std::uint64_t runs = 0;
-  std::string text;            // of the first
-  std::string folder;          // of the first, relative to LiveSearchReport::folder; may be empty
+  std::string text;    // the message of the first run
+  std::string folder;  // that run's folder, relative to LiveSearchReport::folder; may be empty
   bool is_suspicious = false;  // these unknown runs may have shown a bug
 };
 
@@ -54,7 +54,7 @@ struct SearchTraceback {
   std::string message;
   std::vector<std::string> stack;  // innermost frame first
   std::string node;
-  bool is_programming_error = false;  // checking by its message
+  bool is_programming_error = false;  // as far as its message suggests
   std::string folder;                 // relative to LiveSearchReport::folder; may be empty
 };
 
@@ -64,7 +64,7 @@ struct FaultCount {
 
 struct LiveSearchReport {
   std::string target;
-  std::string folder;  // which holds the page and the runs that were kept
+  std::string folder;  // the folder with the page and the runs that were kept
   Validity validity = Validity::unknown;
   std::uint64_t valid = 0, invalid = 0, unknown = 0;  // runs, without those made for shrinking
   std::vector<SearchFinding> findings = {};
@@ -76,18 +76,21 @@ struct LiveSearchReport {
   // The same for faults that do not apply to the target. Only the JSON lists these.
   std::map<std::string, std::vector<std::string>> unsupported = {};
   std::uint64_t attempts = 0;  // runs that were made to reproduce and shrink findings
-  std::string clocks = {};     // how fast they ran, and why; may be empty
+  std::string clocks = {};     // how fast the nodes' clocks ran, and why; may be empty
   std::vector<SearchUnconfirmed> unconfirmed = {};
-  // Runs that were stopped while they waited for the system, by a symptom that is not a finding.
+  // Runs that were stopped while they waited for the system, grouped by a symptom that is not a
+  // finding.
   std::vector<SearchNote> unfinished = {};
-  std::vector<SearchNote> error_lines = {};  // that no run without faults has; ranked as tracebacks
-  std::map<std::string, Duration> times = {};  // of all runs together, by what they were spent on
+  // Error lines in logs that no run without faults has, ordered like `tracebacks`.
+  std::vector<SearchNote> error_lines = {};
+  std::map<std::string, Duration> times = {};  // the total time of all runs, by activity
 };
 
-// "41 runs: 30 valid, 8 invalid, 3 unknown; 2 distinct findings".
+// Returns a summary like "41 runs: 30 valid, 8 invalid, 3 unknown; 2 distinct findings".
 std::string search_counts(const LiveSearchReport& report);
 std::string search_text(const LiveSearchReport& report);
-// Links to runs begin with `link_prefix`, which leads from the page to the report's folder.
+// Returns the HTML page. `link_prefix` is the path from the page to the report's folder, for links
+// to runs.
 std::string search_page(const LiveSearchReport& report, const std::string& link_prefix);
 std::string search_json(const LiveSearchReport& report);
 

@@ -1,5 +1,5 @@
-// An SQL anomaly as scripts that need no faultrig: statements to type, a shell script that types
-// them, and a spec for PostgreSQL's isolation tester.
+// Turns an SQL anomaly into scripts that reproduce it without faultrig: statements to type by hand,
+// a shell script, and a spec for PostgreSQL's isolation tester.
 #pragma once
 
 #include <string>
@@ -11,15 +11,15 @@ namespace faultrig {
 
 struct SqlReproduction {
   SqlSchedule schedule;
-  SqlPlay play;
-  NotIsolated::Anomaly anomaly;  // in the history of the play
+  SqlPlay play;                  // the recorded execution of the schedule
+  NotIsolated::Anomaly anomaly;  // the anomaly in that execution
   int repetitions = 0;
   int failures = 0;  // how many of the repetitions showed it
 };
 
 std::string sql_script(const SqlReproduction& found, const SqlSetup& setup);
-// It exits with 1 if the server responds as it did in the play, with 0 if it does not, and with 2
-// if it cannot be reached.
+// Returns a shell script that runs the schedule. The script exits with 1 if the server responds as
+// it did in the recorded execution, with 0 if it does not, and with 2 if it cannot be reached.
 std::string sql_shell_script(const SqlReproduction& found, const SqlSetup& setup);
 std::string isolation_tester_spec(const SqlReproduction& found, const SqlSetup& setup);
 

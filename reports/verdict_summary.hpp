@@ -29,7 +29,7 @@ struct VerdictSummary {
   std::string environment_error;
 };
 VerdictSummary verdict_summary(const Report& report);
-// Fields that are missing or damaged stay empty.
+// Reads a summary from a parsed verdict.json. Fields that are missing or damaged stay empty.
 VerdictSummary verdict_summary_from(const Value& stored);
 
 }  // namespace faultrig

@@ -1,5 +1,4 @@
-// What the charts are drawn with: a scale of time, and the marks that stand on it. Each function
-// appends SVG to `out`.
+// The building blocks of charts: time scales and marks. Each `put` function appends SVG to `out`.
 #pragma once
 
 #include <fmt/format.h>
@@ -15,8 +14,7 @@
 
 namespace faultrig {
 
-// In units of the drawing: the plot lies between the labels on its left and the margin on its
-// right.
+// The widths, in SVG units, of the labels on the left, the plot and the right margin.
 inline constexpr int left = 96;
 inline constexpr int columns = 1000;
 inline constexpr int right = 44;
@@ -41,16 +39,16 @@ void put(std::string& out, fmt::format_string<Arguments...> form, Arguments&&...
   out += fmt::format(form, std::forward<Arguments>(arguments)...);
 }
 
-// The beginning of a text, of at most about so many letters.
+// Truncates a text to about `most` bytes, and adds an ellipsis if it was longer.
 std::string brief(const std::string& text, std::size_t most);
 void put_text(std::string& out, double x, double y, std::string_view css, std::string_view text);
-// The time in which a fault was active; what it did is shown when the mouse is over it.
+// Draws a band over the time in which a fault was active, with a tooltip that describes it.
 void put_band(std::string& out, const Scale& scale, const FaultRecord& fault, std::string_view css,
               double top, double height);
 void put_axis(std::string& out, const Scale& scale, double top, double bottom);
-// Over a plot of half a page that shows the run from 0 to `last`: a strip with the faults that took
-// effect, named where there is room, and their shade down to `bottom`. `record` may be nullptr.
+// The height of the strip that `put_fault_strip` draws.
 inline constexpr double strip_height = 16;
+// The area of a half-page plot. The x range [from, to] shows the run from time 0 to `last`.
 struct Plot {
   double from = 0, to = 0, bottom = 0;
   Time last{1};
@@ -58,16 +56,18 @@ struct Plot {
     return from + (to - from) * std::clamp(in_seconds(time) / in_seconds(last), 0.0, 1.0);
   }
 };
+// Draws the effective faults as a strip above the plot, labeled where there is space, and shades
+// the plot below them. `record` may be nullptr.
 void put_fault_strip(std::string& out, const Plot& plot, const RunRecord* record);
 
-// The number of a step of the story, as a link to its operation.
+// A marker with the number of a step of the explanation, which links to its operation.
 struct StepMark {
-  double x = 0, y = 0;  // of its middle
+  double x = 0, y = 0;  // its center
   std::size_t number = 0;
-  std::int64_t event = 0;  // of the invocation
+  std::int64_t event = 0;  // the event index of the invocation
 };
-// Those that would hide each other stand side by side. All middles stay between `from` and `to`,
-// however many there are.
+// Draws the markers, moving overlapping ones side by side. Their centers always stay between `from`
+// and `to`.
 void put_steps(std::string& out, std::vector<StepMark> steps, double from, double to);
 
 }  // namespace faultrig

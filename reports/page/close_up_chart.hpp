@@ -1,5 +1,5 @@
-// The close-up of chart.hpp as wide as a phone, with the same marks. A page has both and shows the
-// one that fits.
+// A phone-sized version of `close_up_chart` (reports/chart.hpp). A page contains both, and shows
+// the one that fits.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// What all pages share: colours and type, light and dark, and the one script of ours that the
-// security policy lets run. Nothing is fetched.
+// The parts that all HTML pages share: colors and fonts in light and dark themes, and the only
+// script that the security policy allows. Pages fetch nothing.
 #pragma once
 
 #include <string>
@@ -7,29 +7,32 @@
 
 namespace faultrig {
 
-// Up to <main>. `style`: what this page adds to the common one. `policy`: what may run in it and
-// where it may ask; empty where whoever serves the page says so.
+// Returns the start of a page, up to <main>. `style` is additional CSS. `policy` is the content
+// security policy; empty if the server sends it.
 std::string page_head(std::string_view title, std::string_view style, std::string_view policy);
-// From </main> on, with the script; `payload` is what it draws from, or empty.
+// Returns the end of a page from </main> on, with the script. `payload` is the script's data, or
+// empty.
 std::string page_foot(const std::string& payload);
 
-// A page that is a list: of a suite's problems, of a class. Elements with `data-entry` can be
-// searched, and <section> among them gone through by keys.
+// Returns a complete page that shows a list, such as a suite's problems or a class's grades.
+// Elements with `data-entry` are searchable, and the keyboard steps through those that are a
+// <section>.
 std::string list_page(std::string_view title, std::string_view style, const std::string& banner,
                       const std::string& body);
-// The coloured head of a page. `css`: valid, unknown or invalid. Texts are escaped here.
+// Returns the colored banner of a page. `css` is "valid", "unknown" or "invalid". It escapes the
+// texts.
 std::string page_banner(std::string_view css, std::string_view word, std::string_view lead,
                         std::string_view details);
-// "2026-12-20 07:02" of "2026-12-20T07:02:11Z".
+// Shortens a timestamp like "2026-12-20T07:02:11Z" to "2026-12-20 07:02".
 std::string minute_of(const std::string& started_at);
-// A command with a button that copies it. `id`: unique within the page.
+// Returns HTML for a command with a copy button. `id` must be unique within the page.
 std::string command_line(std::string_view id, std::string_view command);
 
-// The script of the page, as the build made it of reports/web (cmake/web_page.cmake).
-
-// Empty where the build had no bundler: then the page is a still one.
+// Returns the JavaScript bundle built from reports/web (cmake/web_page.cmake). It is empty if the
+// build had no bundler, and pages are then static.
 std::string_view page_bundle();
-// "sha256-...", by which the page's security policy lets this script run and no other.
+// Returns the script's hash, "sha256-...", by which the content security policy allows it and no
+// other.
 std::string page_bundle_source();
 
 }  // namespace faultrig

@@ -1,7 +1,6 @@
-// A space-time diagram: who said what to whom, from the first message that mattered to the moment
-// when something broke. Time runs down, each node and client has a line, messages are arrows
-// between them. Lost ones end in a cross. What happened while nothing on the subject was said is
-// folded.
+// Draws a space-time diagram of the messages that led to a violation. Time runs downwards, each
+// node and client has a line, and messages are arrows. Lost messages end in a cross. Periods
+// without a relevant message are collapsed.
 //
 // After Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978,
 // figure 1.
@@ -13,7 +12,8 @@
 
 namespace faultrig {
 
-// `broken` names what broke on the line of `subject.node` at the end. Empty where nothing was said.
+// Returns the diagram as SVG; empty if there are no messages. `broken` labels the violation, at the
+// end of the line of `subject.node`.
 std::string message_chart(const MessageChoice& choice, const MessageSubject& subject,
                           const std::string& broken);
 

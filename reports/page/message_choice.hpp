@@ -1,10 +1,9 @@
-// Which of a run's messages tell how something came about: those on its subject, up to the moment
-// when it went wrong. That is a dozen among some hundred thousand.
+// Selects the messages that explain a violation: about a dozen out of hundreds of thousands.
 //
-// A subject is named by the words of a violation ("n2 voted for n1 and for n3 in term 3"), which
-// messages share (MessageLog::topics), or by operations: then it is what their clients said, and
-// how the values that they wrote went from node to node. Cost: linear in the log, and reading a
-// body for each message.
+// A message is relevant if it shares a topic (MessageLog::topics) with the violation's text, such
+// as "n2 voted for n1 and for n3 in term 3". For a violation that cites operations, the relevant
+// messages are those of their clients and those that replicate the written values. Cost: linear in
+// the log, including parsing each body.
 #pragma once
 
 #include <cstdint>
@@ -18,27 +17,29 @@
 
 namespace faultrig {
 
+// The violation for which messages are selected.
 struct MessageSubject {
-  std::string words;  // of a violation; may be empty
-  std::string node;   // that it is about most: its messages are drawn before others
-  Time until{};       // when it went wrong; what is later had no part in it
+  std::string words;  // its description; may be empty
+  std::string node;   // the node most involved, whose messages are preferred
+  Time until{};       // the time of the violation; later messages are ignored
   std::vector<Operation> operations = {};
-  std::vector<BrokenInvariant::LoggedEvent> events = {};  // that conflict; always drawn
+  std::vector<BrokenInvariant::LoggedEvent> events = {};  // the conflicting events; always drawn
 };
 
 struct ChosenMessage {
-  const SeenMessage* message;  // in the log
-  std::string words;           // "request vote, term 3"
+  const SeenMessage* message;  // points into the log
+  std::string words;           // its label: "request vote, term 3"
 };
+// A local event of a node that the diagram shows.
 struct ChosenMark {
   const SeenMark* mark;
-  std::string words;  // "becomes leader, term 3"
+  std::string words;  // its label: "becomes leader, term 3"
 };
 
 struct MessageChoice {
   std::vector<ChosenMessage> messages;  // in the order in which they were sent
   std::vector<ChosenMark> marks;        // in their order
-  std::uint64_t left_out = 0;           // on the subject as well
+  std::uint64_t left_out = 0;           // the number of relevant messages omitted
 };
 
 MessageChoice choose_messages(const MessageLog& log, const MessageSubject& subject);

@@ -1,9 +1,9 @@
-// The run as the page's script reads it: operations, faults, clocks, and which operations prove
-// what.
+// Encodes a run for the page's script: its operations, faults and clocks, and the operations that
+// each explanation cites.
 //
-// A length (4 bytes, the lowest first), that many bytes of JSON, then the columns one after the
-// other; all of it gzipped and in base64, so nothing from outside can end the element it stands in.
-// The reader is reports/web/payload.ts; the two change together. Cost: linear.
+// The format is a 4-byte little-endian length, that many bytes of JSON, and then the columns. All
+// of it is gzipped and base64-encoded, so untrusted text cannot close the enclosing element. Keep
+// it in step with its reader, reports/web/payload.ts. Cost: linear.
 #pragma once
 
 #include <cstdint>
@@ -24,26 +24,25 @@ std::string page_payload(const Report& report, const std::vector<Chapter>& chapt
 // The operations of a history as columns of small numbers, for the page that a browser shows: after
 // gzip they take about 6 bytes an operation, where JSON takes 15.
 //
-// Idea: of each operation only what a reader cannot guess. Event indices and times are told as
-// steps from the operation before, whole numbers as steps from the last one of the same key, texts
-// as their place in a list. Every number is a LEB128 of at most 53 bits, signed ones in zigzag.
-// The reader is reports/web/columns.ts; the two change together. Cost: linear.
-
+// Event indices and times are deltas from the previous operation, integers are deltas from the last
+// one of the same key, and strings are indices into a list. Every number is a LEB128 of at most 53
+// bits, zigzag-encoded if signed. Keep this in step with its reader, reports/web/columns.ts. Cost:
+// linear.
 struct PageColumns {
-  // Each is as long as there are operations, in order of invocation; but "asked_place" and
-  // "answered_place" are absent where a file counts as we do.
+  // The name and bytes of each column, which has an entry for each operation in order of
+  // invocation. "asked_place" and "answered_place" are omitted if positions in the file equal event
+  // indices.
   std::vector<std::pair<std::string_view, std::string>> columns;
-  // What the numbers of "kind", "key", "node", "process" and of texts stand for.
+  // The string tables that the columns "kind", "key", "node" and "process", and text values, index
+  // into.
   std::vector<std::string> kinds, keys, nodes, processes, texts;
-  std::int64_t nanoseconds = 1000;  // that one step of time stands for
-  bool has_short_texts = false;     // so many were so long that the later ones are cut more
+  std::int64_t nanoseconds = 1000;  // the unit of the time columns
+  bool has_short_texts = false;     // there was so much text that later values were cut shorter
 };
 
 PageColumns columns_of(std::span<const Operation> operations);
 
-// Bytes made small and fit to stand in a page: gzip (RFC 1952). harness/archives.hpp then makes
-// text of it.
-
+// Compresses bytes with gzip (RFC 1952).
 std::string gzipped(std::string_view bytes);
 
 }  // namespace faultrig

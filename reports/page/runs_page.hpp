@@ -1,5 +1,5 @@
-// Past runs as pages: a list to search and to filter, and two runs side by side. Plain HTML with
-// forms: no script, nothing fetched. What runs say of themselves is only ever text.
+// HTML pages for browsing past runs: a list with search and filters, and a comparison of two runs.
+// They use plain forms, have no script and fetch nothing. All text from runs is escaped.
 #pragma once
 
 #include <map>
@@ -9,7 +9,8 @@
 
 namespace faultrig {
 
-// As run.json and verdict.json tell it. All may be empty, as for a run that was killed.
+// A run as run.json and verdict.json describe it. Any field may be empty, for example if the run
+// was killed.
 struct RunSummary {
   std::string folder;    // "0007-raft_kv"
   std::string state;     // "valid", "unknown", "invalid", "running", "no verdict", "unreadable"
@@ -19,25 +20,26 @@ struct RunSummary {
   double seconds = 0;
   std::map<std::string, std::string> checks;              // verdict by checker
   std::map<std::string, std::string> operations;          // "12 ok, 3 failed, 1 unknown" by kind
-  std::map<std::string, int> faults;                      // that took effect, by kind
+  std::map<std::string, int> faults;                      // the number of effective faults, by kind
   std::vector<std::pair<std::string, std::string>> plan;  // "run.clients", "10"
 };
 
 struct RunFilter {
-  std::string words;  // all must occur somewhere in what a run says of itself
+  std::string words;  // search terms, all of which must occur in a run's summary
   std::string state;
   std::string target;
-  std::size_t page = 0;  // of a hundred
+  std::size_t page = 0;  // the page number; each has 100 runs
 };
 
-// `runs`: the newest first. `folder`: where they lie.
+// Returns the list of the runs that match the filter. `runs` are those in `folder`, the newest
+// first.
 std::string runs_page(const std::vector<RunSummary>& runs, const RunFilter& filter,
                       const std::string& folder);
-// What differs stands first and is marked.
+// Returns a page that compares two runs, with their differences first and highlighted.
 std::string comparison_page(const RunSummary& a, const RunSummary& b);
-// A page that says one thing, with a way back to the list.
+// Returns a page with one message and a link back to the list.
 std::string message_page(const std::string& title, const std::string& words);
-// One that loads itself again every second.
+// Returns a page with one message that reloads itself every second.
 std::string waiting_page(const std::string& title, const std::string& words);
 
 }  // namespace faultrig

@@ -9,32 +9,30 @@
 
 namespace faultrig {
 
-// A story on the page: its words and its drawings in two columns. What the first story says fits a
-// laptop's first screen; where it is long, details are folded.
-
-// `is_first`: it also has what concerns the whole run, such as the command that repeats it.
+// Renders one chapter as HTML, with its text and figures in two columns. Long details are
+// collapsed, so that the first card fits a laptop's screen. That card (`is_first`) also has what
+// concerns the whole run, such as the command to reproduce it.
 std::string story_card(const Report& report, const Chapter& chapter, bool is_first);
-// The command that repeats the run; empty where there is none.
+// Returns HTML with the command that reproduces the run; empty if there is none.
 std::string repeat_part(const Report& report);
-// What a valid run does not show, and the command that would.
+// Returns HTML that says what a valid run has not tested, and which command would test it.
 std::string open_questions_part(const Report& report);
 
-// What stands beside a story on the page: the operations that prove it, and for every kind of
-// evidence a picture that shows what is wrong. Where the run's messages are known, also who said
-// what before it broke.
-
-// As figures, the one that says most first.
+// Returns the HTML figures for a chapter, the most informative first: the operations that prove the
+// violation, and a chart that suits its kind of evidence.
 std::vector<std::string> drawings_of(const Report& report, const Chapter& chapter);
 
-// The messages that led to what the story tells; empty where they are not known. `is_first`: of the
-// story that the page opens on, which gets the cause where the nodes showed one.
+// Returns a figure of the messages that led to the violation; empty if they were not recorded. For
+// the first chapter (`is_first`) it shows the underlying cause, if the nodes revealed one.
 std::string messages_figure(const Report& report, const Chapter& chapter, bool is_first);
-// The first rule that the nodes broke among themselves, a likely cause; nullptr where none is
-// known.
+// Returns the first violated invariant about the nodes' internal state, a likely root cause;
+// nullptr if there is none.
 const BrokenInvariant* first_sign(const Report& report);
-// "First sign inside", or "Inside" where clients had been told something wrong before.
+// Returns the label for that violation: "First sign inside", or "Inside" if clients saw the anomaly
+// before it.
 std::string_view words_for_sign(const BrokenInvariant& sign, const Chapter& told);
-// Up to when the page wants to know what was said in the run; nothing where all is well.
+// Returns the time up to which the report needs the run's messages; nullopt if there is no
+// violation.
 std::optional<Time> messages_wanted_until(const Report& report);
 
 }  // namespace faultrig

@@ -19,9 +19,9 @@ namespace faultrig {
 
 struct ActiveFault {
   const FaultRecord* record = nullptr;  // borrowed from the run's record
-  // "#2 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)"
+  // Its description: "#2 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)".
   std::string words;
-  // What it had to do with the node that gave the impossible answer, in a sentence; may be empty.
+  // A sentence on how it relates to the node that gave the impossible response; may be empty.
   std::string remark;
 };
 using ActiveFaults = std::vector<ActiveFault>;
@@ -31,15 +31,15 @@ struct SuspectPeriod {
   Time from{}, to{};
 };
 
-// The faults from the start of the cited operations and the period to their end. `culprit` is the
-// operation whose response is impossible, if one is known.
+// Returns the faults that were active during the span of the `cited` operations and `period`, the
+// likeliest cause first. `culprit` is the operation whose response is impossible, if one is known.
 ActiveFaults active_faults(const RunRecord& record, std::span<const Operation> cited,
                            std::optional<SuspectPeriod> period = std::nullopt,
                            const Operation* culprit = nullptr);
 
-// The faults that began by `time`: those that could change the data of `node`, its other faults,
-// and the rest, each the latest first. If the node was last seen working at `last_good`, the next
-// fault that could change its data leads. `node` may be empty.
+// Returns the faults that began by `time`, in three groups, each the latest first: those that could
+// change the data of `node`, its other faults, and the rest. If the node was last seen working at
+// `last_good`, the next fault that could change its data comes first. `node` may be empty.
 ActiveFaults faults_before(const RunRecord& record, Time time, const NodeName& node,
                            std::optional<Time> last_good = std::nullopt);
 

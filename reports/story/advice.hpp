@@ -13,38 +13,36 @@
 
 namespace faultrig {
 
-// What a reader can do after a run: see a failure again, or become surer of a valid result. The
-// terminal and the page give the same commands.
-
+// A command to suggest after a run, to reproduce a failure or to gain confidence in a valid result.
+// The terminal and the HTML page suggest the same ones.
 struct WayOn {
   std::string command;
-  std::string remark = {};  // what it shows or cannot promise; may be empty
-  bool is_exact = true;     // it shows the same run, and not one like it
+  std::string remark = {};  // what it shows, or its limits; may be empty
+  bool is_exact = true;     // it reproduces exactly this run, and not just a similar one
 };
 
-// A run that repeats comes back bit for bit. A live one repeats its choices and not its timing, so
-// an anomaly gets as many attempts as its rate asks for. The record has a command.
+// Returns the command that reproduces the run. A deterministic run repeats exactly. A live one
+// repeats its choices but not its timing, so the command makes as many attempts as the anomaly's
+// rate requires. Requires a record with `repeat_with`.
 WayOn way_to_repeat(const Report& report);
-// Many runs like a valid one, and what they would prove. Nothing for other verdicts, and where
-// something was planted or tried several times.
+// Returns a command for many runs like this valid one, with the confidence that they would give.
+// Returns nullopt for other verdicts, planted bugs and plans that expect several attempts.
 std::optional<WayOn> way_to_be_surer(const Report& report);
 
-// What a valid run does not show, and what else was odd. Cost: linear.
+// Returns the caveats of a valid run: what it did not test, and anything unusual. Cost: linear.
 std::vector<std::string> remarks_on_valid(const Report& report);
 
-// What an anomaly often comes from, in one sentence that says no more than "often". For runs of
-// which nothing better is known: a simulated one is compared with planted bugs
+// These return one sentence on a common cause of the anomaly, or an empty string. It is the
+// fallback if nothing better is known; a simulated run is instead compared with planted bugs
 // (runner/hints/signature).
-
-// Empty where nothing can be said.
 std::string pitfall_of(Shape shape);
 std::string pitfall_of(const BrokenProperties& evidence, std::string_view checker);
 std::string pitfall_of(const BrokenInvariant& broken);
 std::string pitfall_of_causality();
 std::string pitfall_of_totals();
-// One of these, or what takes its place if the run lacks the replicas or faults that it speaks of.
-// Faults that began after `until` cannot be the cause.
-// `from` is when the last of its acknowledged writes was sent.
+// Adapts a common cause to this run, replacing it if the run lacks the replicas or faults that it
+// mentions. `from` is when the last acknowledged write of the anomaly was sent. Faults that began
+// after `until` cannot be the cause.
 std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, Time from,
                            Time until);
 

@@ -20,7 +20,7 @@
 namespace faultrig {
 namespace {
 
-// What was asked and answered, one operation after the other.
+// The fallback if no pattern fits: lists the operations near the failure, with their outcomes.
 Anomaly unexplained(const NotLinearizable& evidence) {
   Anomaly anomaly;
   anomaly.title = "An impossible order";
@@ -39,10 +39,8 @@ Anomaly unexplained(const NotLinearizable& evidence) {
   return anomaly;
 }
 
-// What is wrong with a lock: two clients had acquired it, and neither had begun to release it.
-
-// Asks for the earliest invocation among the releases that ended after a given moment. Cost:
-// O(n log n) once, then O(log n).
+// An index of lock releases, which finds the earliest invocation among those that completed after a
+// given event. Cost: O(n log n) once, then O(log n).
 class Releases {
  public:
   void add(const Operation& release) {
@@ -66,7 +64,7 @@ class Releases {
  private:
   struct Release {
     std::int64_t completed_at;
-    std::int64_t earliest;  // invocation, of this one and all that ended later
+    std::int64_t earliest;  // the first invocation among this release and all that ended later
     auto operator<=>(const Release&) const = default;
   };
   std::vector<Release> by_end_;
@@ -74,6 +72,7 @@ class Releases {
 
 bool is_fenced_lock(const std::string& model) { return model.ends_with("fenced-lock"); }
 
+// Finds two clients that had both acquired a lock before either began to release it.
 class LockAnomaly {
  public:
   LockAnomaly(const NotLinearizable& evidence, std::span<const Operation> operations)
@@ -110,15 +109,15 @@ class LockAnomaly {
  private:
   struct Owner {
     std::int64_t depth = 0;  // its acknowledged acquires that it has not tried to release
-    Releases releases;       // that may have freed the lock
+    Releases releases;       // those of its releases that may have freed the lock
   };
 
   Value owner_of(const Operation& operation) const {
     return has_owners_ ? lock_owner_of(operation) : Value(operation.process);
   }
 
-  // Anybody may release a lock without owners, but a client that has acquired it means its own
-  // hold.
+  // Any client may release a lock without owners, but one that holds it is assumed to release its
+  // own hold.
   void add(const Operation& operation) {
     const LockCall call = lock_call_or_refused(operation);
     Owner& owner = owners_[owner_of(operation)];
@@ -162,16 +161,13 @@ class LockAnomaly {
   Releases releases_for_others_;
 };
 
-// What is wrong with a register: one value that is read, written, and replaced. Every named shape
-// is certain: whatever may have put a value there is looked at, values that repeat included.
-
 using Operations = std::vector<const Operation*>;
 
 bool is_pair(const Value& value) { return value.is_list() && value.as_list().size() == 2; }
 bool is_write(const Operation& operation) { return operation.f == "write" || operation.f == "put"; }
 bool is_cas(const Operation& operation) { return operation.f == "cas" && is_pair(operation.input); }
 
-// The value that an operation puts into the register.
+// Returns the value that an operation writes to the register, if any.
 std::optional<Value> written(const Operation& operation) {
   if (is_write(operation)) return operation.input;
   if (is_cas(operation)) return operation.input.as_list()[1];
@@ -179,7 +175,7 @@ std::optional<Value> written(const Operation& operation) {
   return std::nullopt;
 }
 
-// The value that an operation proves the register to have held.
+// Returns the value that an operation proves the register to have held, if any.
 std::optional<Value> seen(const Operation& operation) {
   if (operation.outcome != Outcome::ok) return std::nullopt;
   if (only_reads(operation)) return operation.output;
@@ -193,9 +189,12 @@ bool precedes(const Operation& a, const Operation& b) {
 bool began_before_end_of(const Operation& a, const Operation& b) {
   return a.invoked_at < b.completed_at;
 }
-// The core holds copies: operations are the same when their invocation is.
+// Operations are identified by their invocation, because the core holds copies.
 bool same(const Operation& a, const Operation& b) { return a.invoked_at == b.invoked_at; }
 
+// Classifies the violation of a register. It considers every write that could explain a value,
+// including repeated values, so that the reported kind is certain. Each `find_` method returns
+// whether it found its anomaly, which it stores in `found_`.
 class RegisterAnomaly {
  public:
   RegisterAnomaly(const NotLinearizable& evidence, std::span<const Operation> operations)
@@ -224,7 +223,7 @@ class RegisterAnomaly {
     return true;
   }
 
-  // "process 7 asked n2 at 4.125 s (event 4) to read key 17 and was told 38"
+  // Returns a clause like "process 7 read 38 from key 17 on n2 at 4.125 s (event 4)".
   std::string told(const Operation& operation) const {
     if (!is_cas(operation)) {
       return asking(operation,
@@ -239,7 +238,7 @@ class RegisterAnomaly {
     return {capital(told(witness)) + ".", {witness.invoked_at}};
   }
 
-  // Whatever may have put `value` there before `witness` was answered.
+  // Returns the operations that may have written `value` before `witness` completed.
   Operations putters_of(const Value& value, const Operation& witness) const {
     Operations putters;
     for (const Operation* operation : all_) {
@@ -251,7 +250,7 @@ class RegisterAnomaly {
     return putters;
   }
 
-  // Values in the core that no operation can have put there in time.
+  // Looks for a value in the core that no operation can have written in time.
   bool impossible_value() {
     for (const Operation* witness : core_) {
       const std::optional<Value> value = seen(*witness);
@@ -274,7 +273,7 @@ class RegisterAnomaly {
     return false;
   }
 
-  // Whether everybody who saw the value may have done so before the first write.
+  // Returns whether every observation of the value may have preceded the first write.
   bool may_be_initial(const Value& value) const {
     return std::none_of(all_.begin(), all_.end(), [&](const Operation* witness) {
       return seen(*witness) == value &&
@@ -324,7 +323,7 @@ class RegisterAnomaly {
                   witness);
   }
 
-  // All that anybody asked to write, and what was there before.
+  // Returns the initial value and every value that a client tried to write.
   std::vector<Value> all_values() const {
     std::vector<Value> values = {evidence_.initial};
     for (const Operation* operation : all_) {
@@ -333,7 +332,7 @@ class RegisterAnomaly {
     return values;
   }
 
-  // How often the register can have come to hold `value`.
+  // Returns how often the register can have been set to `value`, counting its initial state.
   std::size_t times_put(const Value& value) const {
     const auto puts = std::count_if(all_.begin(), all_.end(), [&](const Operation* operation) {
       return operation->outcome != Outcome::fail && written(*operation) == value;
@@ -359,7 +358,7 @@ class RegisterAnomaly {
     return false;
   }
 
-  // The read that returned `value` before `newer` was asked for; else nullptr.
+  // Returns an operation that observed `value` before `newer` was invoked, or nullptr.
   const Operation* seen_before(const Value& value, const Operation& newer) const {
     const auto found = std::find_if(all_.begin(), all_.end(), [&](const Operation* witness) {
       return seen(*witness) == value && precedes(*witness, newer);
@@ -367,8 +366,8 @@ class RegisterAnomaly {
     return found == all_.end() ? nullptr : *found;
   }
 
-  // Whether the register certainly held `value` for the last time, as far as `witness` can know,
-  // before `newer` took effect.
+  // Returns whether every write of `value` that `witness` could have observed certainly took effect
+  // before `newer`.
   bool is_older(const Value& value, const Operation& newer, const Operation& witness) const {
     const Operations putters = putters_of(value, witness);
     const bool was_initial = value == evidence_.initial;
@@ -381,7 +380,7 @@ class RegisterAnomaly {
                        [&](const Operation* putter) { return precedes(*putter, newer); });
   }
 
-  // An old value is read, though a newer write had been acknowledged.
+  // Looks for a read of an old value that began after a newer write was acknowledged.
   bool overwritten_read() {
     for (const Operation* reader : core_) {
       const std::optional<Value> value = seen(*reader);
@@ -434,16 +433,16 @@ class RegisterAnomaly {
     return report(Shape::stale_read, "A stale read", sentences, reader);
   }
 
-  // What became of a write after somebody was told an older value.
+  // What the rest of the history shows about a write that a read missed.
   struct Aftermath {
     bool was_never_seen = true;
-    bool is_gone = true;
-    std::vector<std::string> behind;  // nodes that gave the older value, in order
+    bool is_gone = true;              // the write is certainly lost
+    std::vector<std::string> behind;  // the nodes that returned the older value; sorted
   };
 
-  // A replica that lags behind looks like a lost write to all who ask it. The write is gone only
-  // when every node that answers at all, the one that acknowledged it included, is behind to the
-  // end, and no other write can have replaced it.
+  // To its clients, a lagging replica looks like a lost write. So the write counts as lost only if
+  // every node that responds, including the one that acknowledged it, stays stale to the end, and
+  // no other write can have replaced it.
   Aftermath aftermath_of(const Operation& reader, const Operation& newer) const {
     Aftermath aftermath;
     std::set<std::string> behind, answering;
@@ -467,7 +466,7 @@ class RegisterAnomaly {
     return aftermath;
   }
 
-  // A newer value was seen, and after that an older one.
+  // Looks for a read of a newer value that is followed by a read of an older one.
   bool went_back() {
     for (const Operation* first : core_) {
       for (const Operation* second : core_) {
@@ -490,10 +489,11 @@ class RegisterAnomaly {
     return false;
   }
 
-  // Is `older`, which `second` saw, certain to have been there before `newer`, which `first` saw?
+  // Returns whether `older`, which `second` saw, was certainly written before `newer`, which
+  // `first` saw.
   bool was_before(const Value& older, const Value& newer, const Operation& first,
                   const Operation& second) const {
-    // All that may have put it there had ended before `first` began, and `first` saw another value.
+    // All possible writes of `older` ended before `first` began, and `first` saw another value.
     if (is_older(older, first, second) && seen(first) != older) return true;
     const Operations new_writers = putters_of(newer, first);
     return new_writers.size() == 1 && newer != evidence_.initial &&
@@ -502,8 +502,8 @@ class RegisterAnomaly {
 
   const NotLinearizable& evidence_;
   std::string object_;
-  Operations all_;   // on the key
-  Operations core_;  // by invocation
+  Operations all_;   // all operations on the key
+  Operations core_;  // the counterexample, in order of invocation
   Anomaly found_;
 };
 

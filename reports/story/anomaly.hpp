@@ -1,7 +1,8 @@
-// Classifies the anomaly in a counterexample, in the terms of a replicated register, a collection
-// or a lock (X_anomaly.cpp): recognised from the core and from all operations on its key. A shape
-// that has a name is certain; what may have another cause is told with both.
-// A core that fits none is `unexplained`; then the sentences say what was asked and answered.
+// Classifies a linearizability violation of a register, a collection or a lock, for example as a
+// stale read. It uses the core, which is the minimal counterexample, and all operations on its key.
+//
+// An anomaly gets a name only if that name is certain, and the text mentions any other possible
+// cause. A core that fits no pattern is `unexplained`, and its operations are simply listed.
 //
 // Cost: quadratic in the core (a handful), linear in the operations on the key.
 #pragma once
@@ -16,8 +17,9 @@
 
 namespace faultrig {
 
+// The kind of a linearizability anomaly.
 enum class Shape {
-  phantom_value,    // a value came back that nobody ever wrote
+  phantom_value,    // a read returned a value that was never written
   failed_write,     // a write that was reported as failed took effect
   future_value,     // a value was read before its write was invoked
   double_cas,       // two compare-and-sets succeeded from one value
@@ -26,11 +28,11 @@ enum class Shape {
   value_went_back,  // a newer value was seen, then an older one
   lost_element,     // an acknowledged element is missing where it should be
   came_back,        // a removed element is there again
-  came_out_twice,   // one element was removed by two
-  said_empty,       // "empty" while an acknowledged element was inside
-  overtaken,        // of a queue: what went in later came out first
-  held_by_two,      // a lock was taken twice
-  wrong_order,      // of a list: elements stand in an order in which they cannot have gone in
+  came_out_twice,   // one element was removed twice
+  said_empty,       // a response said "empty" while an acknowledged element was inside
+  overtaken,        // a queue returned a later element before an earlier one
+  held_by_two,      // two clients held a lock at once
+  wrong_order,      // a list's elements are in an impossible order
   unexplained,
 };
 
@@ -38,18 +40,21 @@ struct Anomaly {
   Shape shape = Shape::unexplained;
   std::string title;                 // "A stale read"
   std::vector<Sentence> sentences;   // what happened, in order
-  std::optional<Operation> culprit;  // whose answer was impossible
-  // Fewer operations than the core that show it, in order of invocation; empty if none are known.
+  std::optional<Operation> culprit;  // the operation whose response was impossible
+  // A smaller counterexample than the core, in order of invocation; empty if none is known.
   std::vector<Operation> proof = {};
 };
 
-// `operations`: all of the history (any key); may be empty.
+// Classifies and describes a violation. `operations` is the whole history, with all keys, and may
+// be empty.
 Anomaly recognise(const NotLinearizable& evidence, std::span<const Operation> operations);
 
-// The whole core if it is short, and else the part that ends where the search got no further.
+// Returns the whole core if it is short, and otherwise the part that ends where the search got
+// stuck.
 std::span<const Operation> operations_near_failure(const NotLinearizable& evidence);
 
-// For objects of one kind; `unexplained` without sentences for others and for what fits no shape.
+// Each of these classifies the violations of one kind of object. It returns `unexplained`, without
+// sentences, for other models and if no pattern fits.
 Anomaly recognise_in_collection(const NotLinearizable& evidence,
                                 std::span<const Operation> operations);
 Anomaly recognise_in_register(const NotLinearizable& evidence,
@@ -59,15 +64,14 @@ Anomaly recognise_in_lock(const NotLinearizable& evidence, std::span<const Opera
 Anomaly anomaly_of(Shape shape, std::string title, std::vector<Sentence> sentences,
                    const Operation& culprit);
 
-// Where a value that nobody wrote says the same as one of `written` and only its type differs, a
-// sentence that says so: the client may have changed it on the way. Else empty.
+// Returns a sentence that points out that `value` differs from one of `written` only in its type,
+// as if the client had converted it; empty if it does not.
 std::string difference_in_type(const Value& value, const std::vector<Value>& written);
 
-// "key 4", or what the model is: "the register", "the list".
+// Names the object of the violation: "key 4", or without a key "the register" or "the list".
 std::string object_words(const NotLinearizable& evidence);
 
-// The anomaly in one line: "A stale read: key 17, answered by n2", "No order of 5 operations gives
-// the answers that clients got: key 4".
+// Summarizes the anomaly in one line: "A stale read: key 17, answered by n2".
 std::string headline(const Anomaly& anomaly, const NotLinearizable& evidence);
 
 }  // namespace faultrig

@@ -7,10 +7,11 @@
 
 namespace faultrig {
 
-// Whether the run's nodes are the replicas of such services.
+// Returns whether the run tested an application, whose nodes belong to named services.
 bool is_application(const RunRecord& record);
 
-// A remark on a valid run of an application that had no long outage or no long pause; else empty.
+// Returns a caveat for a valid run of an application that had no long outage or no long pause;
+// otherwise an empty string.
 std::string missing_long_faults(const RunRecord& record);
 
 // Rewrites the parts of a finished chapter that concern applications, if there are any.

@@ -1,5 +1,5 @@
-// How each kind of evidence becomes a chapter of a story, and what the kinds share. Only `tell`
-// calls these; it fills in what all chapters have.
+// The internal interface for turning each kind of evidence into a chapter of the explanation.
+// `tell` (story.hpp) calls these functions, and fills in the fields that all chapters share.
 #pragma once
 
 #include <optional>
@@ -14,6 +14,7 @@
 
 namespace faultrig {
 
+// Each overload fills in `chapter` with the explanation of one kind of evidence.
 void tell_of(const NotLinearizable& evidence, const Verdict& verdict, const Report& report,
              Chapter& chapter);
 void tell_of(const NotCausal& evidence, const Verdict& verdict, const Report& report,
@@ -25,15 +26,18 @@ void tell_of(const BrokenBank& evidence, const Verdict& verdict, const Report& r
 void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Report& report,
              Chapter& chapter);
 
+// Returns the event indices of the operations' invocations.
 std::vector<std::int64_t> indices_of(std::span<const Operation> operations);
-// Keeps the first `most` and says how many more there are.
+// Keeps the first `most` sentences, and replaces the rest with "... and N more".
 void keep_first(std::size_t most, std::vector<Sentence>& sentences);
-// A drawing to paste into a test file, or why there is none.
+// Wraps a timeline drawing as a section of the report. If `drawing` is empty, the section says that
+// the values were too long.
 Exhibit drawn(std::string drawing, std::string sentence = {});
 
-// "nothing wrong was seen in 12 answered operations; updates succeeded in 9 of 10 s."
+// Returns the summary of a valid run: "no anomalies found in 12 answered operations; updates
+// succeeded in 9 of 10 s."
 std::string clean_words(const Report& report);
-// What a promise means, in one sentence; empty for one that has none here.
+// Returns a one-sentence definition of a consistency model or check; empty if there is none.
 std::string describe_guarantee(std::string_view promise);
 // The mistakes of a client that could make a correct system show an anomaly.
 struct ClientCauses {
@@ -43,18 +47,18 @@ struct ClientCauses {
 ClientCauses causes_of(Shape shape);
 ClientCauses causes_of(const Verdict& verdict);
 
-// What else could look like an anomaly of this object, and what speaks against it. Linear.
+// Returns the ways in which an anomaly on `key` could be a false alarm, each with whether it
+// applies to this run. Without a key, all operations count. Cost: linear.
 std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key,
                                      ClientCauses causes);
 
-// Evidence in words that verdict.json has as well as the story. Operations are numbered from 1.
-
-// "the accounts hold 95 in all, 5 too little", "account 3 holds -2".
+// Describes what is wrong with a bank read, such as its total or "account 3 holds -2". verdict.json
+// uses the same text.
 std::string bad_read_words(const BrokenBank::BadRead& read);
 
-// Why `link` holds: "#3 returned what #2 wrote".
+// Explains a causal edge, with operations numbered from 1: "#3 returned what #2 wrote".
 std::string reason_words(const NotCausal& evidence, const NotCausal::Link& link);
-// "session-order", "reads-from", "conflict-order", "initial-value".
+// Returns "session-order", "reads-from", "conflict-order" or "initial-value".
 std::string_view to_string(NotCausal::Reason reason);
 
 }  // namespace faultrig

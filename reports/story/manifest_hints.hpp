@@ -8,7 +8,8 @@
 
 namespace faultrig {
 
-// Empty unless the history has the pattern of such a mistake.
+// Returns a hint that a request template in the manifest may be wrong, if the history looks like
+// that; otherwise an empty string.
 std::string possible_template_mistake(const Report& report, const Verdict& verdict);
 
 }  // namespace faultrig

@@ -1,4 +1,7 @@
-// How reports show operations: as sentences, and as drawings of timelines.
+// Describes operations for reports, as sentences, tables and timeline drawings.
+//
+// A description gives the action, process, node, time and position in the file. Times are omitted
+// if the history has none. Long values are shortened, and can be looked up by the position.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +15,7 @@
 
 namespace faultrig {
 
-// How reports describe an operation: what it did, who asked whom, when, and where the file tells of
-// it. For a history without times they tell only order and places. Long values are cut; the places
-// say where they stand whole.
-
-// A sentence that knows its operations.
+// A sentence of an explanation, with links to the operations that it mentions.
 struct Sentence {
   Sentence(std::string words, std::vector<std::int64_t> about = {}, std::string_view shown_by = {})
       : text(std::move(words)), operations(std::move(about)), marks(shown_by) {}
@@ -24,38 +23,41 @@ struct Sentence {
 
   std::string text;
   std::vector<std::int64_t> operations;  // event indices of their invocations
-  // Where it is about more than can be listed: the marks of a drawing that stand for them.
+  // If it concerns too many operations to list, the group of chart marks that shows them, such as
+  // `lost_marks`. Otherwise empty.
   std::string_view marks;
 };
 
 bool only_reads(const Operation& operation);
 
-// "write 41", "read -> 38", without the key; long values cut.
+// Describes an operation briefly, without its key: "write 41", "read -> 38". Long values are
+// shortened.
 std::string operation_words(const Operation& operation);
 
-// When and where it was asked and answered: " at 3.912 s (event 7)", " (line 12)".
+// These format the time and file position of the invocation and the completion: " at 3.912 s (event
+// 7)", " (line 12)".
 std::string when_asked(const Operation& operation);
 std::string when_answered(const Operation& operation);
-// How long after the answer to `before` the other was asked: "0.213 s later", "after that".
+// Formats the gap between the completion of `before` and the invocation of `after`: "0.213 s
+// later", or "after that" without times.
 std::string later_words(const Operation& before, const Operation& after);
 
-// "Write 41 was acknowledged by n4 at 3.912 s (process 3, event 7).", or that its outcome is not
-// known, or that it failed. A read: "Process 7 read 38 from n2 at 4.125 s (event 8)."
+// Describes an operation and its outcome: "Write 41 was acknowledged by n4 at 3.912 s (process 3,
+// event 7).", or "Process 7 read 38 from n2 at 4.125 s (event 8)."
 Sentence fate_of(const Operation& operation);
-// "process 7 <action> on n2 at 4.125 s (event 8)", with the time of the invocation.
+// Returns "process 7 <action> on n2 at 4.125 s (event 8)", with the time of the invocation.
 std::string asking(const Operation& operation, const std::string& action,
                    const std::string& preposition = "on");
 
-// The operations in order of invocation, a line each below a line of headings: places in the file,
-// times, process, node where one is known, what was done; keys where there are several. `numbered`:
-// what rows are called, "T" for T1, T2 ... Ends early where there are many.
+// Returns a text table of the operations in order of invocation: position in the file, times,
+// process, node if known, key if there are several, and action. `numbered` is a prefix for row
+// labels, such as "T" for T1, T2 ... A long table is truncated.
 std::string table_of(std::span<const Operation> operations, std::string_view numbered = {});
 
-// Operations that prove a violation, drawn as a case that can be pasted into a test file.
-
-// `head`, the rows, and the expectation `invalid`. Processes that have names, or numbers that the
-// file does not have, are numbered anew; comments say who they are. Empty when the values are so
-// long that nobody could read the drawing: it grows with values times processes.
+// Draws operations as a case that can be pasted into a test file: the line `head`, a timeline, and
+// the expectation `invalid`. Processes with names, or with numbers that are not the file's, are
+// renumbered and identified in comments. Returns an empty string if long values would make the
+// drawing unreadable, as it grows with values times processes.
 std::string drawn_case(const std::string& head, std::vector<Operation> operations);
 
 }  // namespace faultrig

@@ -8,7 +8,8 @@
 
 namespace faultrig {
 
-// Both are empty if the run has no transcript of these operations.
+// These render the requests behind a chapter's operations, as text or HTML. The result is empty if
+// the run has no transcript of them.
 std::string sent_requests_text(const Report& report, const Chapter& chapter);
 std::string sent_requests_html(const Report& report, const Chapter& chapter);
 

@@ -40,14 +40,14 @@ void give_reasons(const std::vector<std::string>& reasons, Chapter& chapter) {
   keep_first(max_reasons, chapter.steps);
 }
 
-// A moment without a client, so that the same rule says which faults count.
+// Returns a placeholder operation at `time`, so that `active_faults` can be applied to an instant.
 Operation moment_at(Time time) {
   Operation moment;
   moment.invoke_time = time;
   return moment;
 }
 
-// The faults that ended a process of the two events' nodes in between.
+// Adds a step for each fault that stopped the node of the first or last event between the two.
 void add_restarts_between(const BrokenInvariant& broken, const RunRecord& record,
                           std::vector<Sentence>& steps) {
   constexpr std::size_t max_restarts = 3;
@@ -110,6 +110,7 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
   }
 }
 
+// Fills in the chapter of `invariants` from the first violated rule or invariant.
 void explain_broken_rule(const Report& report, Chapter& chapter) {
   const RunRecord& record = *report.record;
   explain_violation(record.broken_invariants.front(), record, chapter);
@@ -151,7 +152,8 @@ void explain_broken_rule(const Report& report, Chapter& chapter) {
   }
 }
 
-// The nodes were looked at until time was up; clients may have asked none of those that differ.
+// Fills in the chapter of `convergence`. It rests on inspecting the nodes until the deadline, so no
+// client need have seen the difference.
 void explain_disagreement(const Report& report, Chapter& chapter) {
   const ConvergenceRecord& convergence = *report.record->convergence;
   const Time end = convergence.begun + convergence.within;
@@ -170,7 +172,7 @@ void explain_disagreement(const Report& report, Chapter& chapter) {
   chapter.in_force = active_faults(*report.record, std::span(&healing, 1));
 }
 
-// When the last request was sent that the node answered, even if only with a refusal.
+// Returns the invocation time of the last request that the node answered, even with an error.
 std::optional<Time> last_answered(std::span<const Operation> operations, const NodeName& node) {
   for (const Operation& operation : std::views::reverse(operations)) {
     const bool is_unreached = operation.error && transport_failure_of(*operation.error);
@@ -181,7 +183,7 @@ std::optional<Time> last_answered(std::span<const Operation> operations, const N
   return std::nullopt;
 }
 
-// The chapter of `recovery` or `catch-up`, whose steps are the reasons of its verdict.
+// Fills in the chapter of `recovery` or `catch-up`, whose steps are the reasons of its verdict.
 void explain_failed_recovery(const Report& report, Chapter& chapter) {
   const RunRecord& record = *report.record;
   constexpr std::size_t log_lines = 5;
@@ -216,7 +218,7 @@ void explain_failed_recovery(const Report& report, Chapter& chapter) {
   }
 }
 
-// The chapter of `progress` in a live run.
+// Fills in the chapter of `progress` in a live run.
 void explain_stall(const RunRecord& record, Chapter& chapter) {
   if (!record.progress) return;
   Operation stall = moment_at(record.progress->begun);
@@ -227,7 +229,7 @@ void explain_stall(const RunRecord& record, Chapter& chapter) {
   explain_threads(record, "", chapter);
 }
 
-// What shows too little.
+// Explains a run that tested too little, and suggests how to test more.
 void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& report,
              Chapter& chapter) {
   give_reasons(verdict.reasons.empty() ? evidence.gaps : verdict.reasons, chapter);
@@ -248,7 +250,8 @@ void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& r
             "faults that have no effect on this system.");
 }
 
-// What is known of the nodes alone, and what nobody could decide.
+// Explains a verdict without evidence from the history: a check of the nodes themselves, or an
+// undecided check.
 void tell_of(const std::monostate&, const Verdict& verdict, const Report& report,
              Chapter& chapter) {
   const RunRecord* record = report.record;
@@ -275,14 +278,14 @@ void tell_of(const Linearization&, const Verdict& verdict, const Report&, Chapte
   give_reasons(verdict.reasons, chapter);
 }
 
-// When the impossible operation was invoked, or else the span of those that are drawn.
+// Describes when the impossible operation was invoked, or else the span of the cited operations.
 std::string moment_of(const Chapter& chapter) {
   if (chapter.validity != Validity::invalid || chapter.operations.empty()) return "";
   const auto found =
       std::ranges::find(chapter.operations, chapter.impossible, &Operation::invoked_at);
   const Operation& it = found == chapter.operations.end() ? chapter.operations.back() : *found;
   if (!has_times(it)) return "";
-  // They come after the time that the run was asked for.
+  // Final reads are named as such, because their times exceed the requested duration of the run.
   const bool is_final = it.f == "final_read" || it.input == Value("final");
   const Operation& first = chapter.operations.front();
   // Without a culprit, the last operation may only have revealed what an earlier one did.
@@ -293,6 +296,7 @@ std::string moment_of(const Chapter& chapter) {
   return (is_final ? "in the final reads at " : "at ") + seconds(it.invoke_time);
 }
 
+// Builds the chapter of one verdict, and supplies whatever its kind of evidence left unset.
 Chapter chapter_of(const Report& report, const Verdict& verdict) {
   Chapter chapter;
   chapter.checker = verdict.checker;
@@ -324,7 +328,7 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   if (std::string cause = possible_template_mistake(report, verdict); !cause.empty()) {
     chapter.pitfall = std::move(cause);
   }
-  // For the verdict that too little succeeded.
+  // If too few operations succeeded, list their errors.
   if (verdict.checker == checks::activity && verdict.validity == Validity::unknown) {
     Exhibit errors{"Why operations failed or had an unknown outcome"};
     for (const std::string& error : frequent_errors(report.operations)) {
@@ -335,8 +339,8 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   return chapter;
 }
 
-// The lowest leads: a crash, then what no order explains, then what else clients were told that
-// cannot be, then whatever is broken.
+// Returns the sort key of a chapter, lowest first: crashes, linearizability, other anomalies that
+// clients observed, other violations, and unknown verdicts.
 int rank_of(const Verdict& verdict) {
   if (verdict.validity != Validity::invalid) return verdict.checker == checks::recovery ? 3 : 4;
   if (verdict.checker == checks::crashes) return -1;
@@ -347,7 +351,8 @@ int rank_of(const Verdict& verdict) {
   return is_told ? 1 : 2;
 }
 
-// A user's rule that broke before clients saw anything wrong is nearer to the cause, so it leads.
+// Moves a user's rule to the front if it was violated before clients saw anything wrong, since it
+// is then closer to the cause.
 void lead_with_earlier_rule(const Report& report, std::vector<Chapter>& chapters) {
   const RunRecord* record = report.record;
   if (record == nullptr || !record->rules || record->broken_invariants.empty()) return;
@@ -358,14 +363,16 @@ void lead_with_earlier_rule(const Report& report, std::vector<Chapter>& chapters
   std::rotate(chapters.begin(), rule, rule + 1);
 }
 
-// The first line, without what announces the lines left out: "...; the last lines of log.txt:".
+// Returns the first line, without a clause that introduces the others, like "; the last lines of
+// log.txt:".
 std::string first_line(const std::string& text) {
   std::string line = text.substr(0, text.find('\n'));
   if (line.size() < text.size() && line.ends_with(':')) line = line.substr(0, line.rfind("; "));
   return line;
 }
 
-// What ended the run early, or kept all requests from success, explains whatever else is missing.
+// Returns what ended the run early or made all requests fail, which explains any other unknown
+// verdict; empty if neither happened.
 std::string why_nothing_is_known(const Report& report) {
   if (report.record != nullptr) {
     const RunRecord& record = *report.record;
@@ -376,6 +383,7 @@ std::string why_nothing_is_known(const Report& report) {
   return nothing_succeeded(report.operations);
 }
 
+// Returns the one-sentence summary of the whole report.
 std::string lead_of(const Report& report, const std::vector<Chapter>& chapters) {
   if (report.validity == Validity::unknown) {
     if (std::string why = why_nothing_is_known(report); !why.empty()) return why;
@@ -410,8 +418,6 @@ std::string about_failures(const Doubtful& counts, const std::string& where) {
       counted(counts.failed, "change"), where + (counts.failed == 1 ? " was" : " were"));
 }
 
-// A story for programs: every sentence with the operations that it is about.
-
 Value doubts_value(const std::vector<FalseAlarm>& doubts) {
   Value::List texts;
   for (const FalseAlarm& doubt : doubts) texts.emplace_back(doubt.text());
@@ -438,11 +444,9 @@ Value faults_value(const Chapter& chapter) {
   return Value(std::move(list));
 }
 
-// A story as plain text, for the terminal, story.txt and JUnit.
-
 constexpr std::size_t max_faults = 8;
 
-// `mark` before the first line, and the others aligned with what follows it.
+// Wraps a list item, with `mark` before its first line and a hanging indent.
 std::string item(const std::string& mark, std::string_view text) {
   return mark + wrapped(text, std::string(mark.size(), ' ')).substr(mark.size());
 }
@@ -453,7 +457,8 @@ std::string items(const std::vector<Sentence>& sentences, const std::string& mar
   return text;
 }
 
-// With a headline they are a tale, numbered where more is said of the steps; without one reasons.
+// Renders the steps: as bulleted reasons without a headline, and otherwise as a narrative, which is
+// numbered if a drawing refers to it.
 std::string steps_of(const Chapter& chapter) {
   std::string excerpt;
   for (const std::string& line : chapter.excerpt) excerpt += "    " + line + "\n";
@@ -647,7 +652,7 @@ std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<V
         {"Clocks",
          "no, one recorder saw all events, so the check does not rely on the nodes' clocks."});
   }
-  // The clients of a simulation and of a bundled system are ours, and never retry.
+  // faultrig's own clients, those of a simulation and of a bundled system, never retry.
   const RunRecord* const record = report.record;
   const bool has_own_clients =
       record == nullptr || (!record->simulation && (record->plan.has_own_manifest() ||
@@ -695,7 +700,7 @@ std::string story(const Report& report, const Story& told) {
     }
     text += epilogue(*report.record);
   }
-  return visible(text);  // whatever came in, by whichever way
+  return visible(text);  // escapes untrusted text from any source
 }
 
 }  // namespace faultrig

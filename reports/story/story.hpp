@@ -1,11 +1,12 @@
-// The explanation that all reports share, made once from the record of a run, its history and the
-// verdicts. Every verdict that is not valid has a chapter: what was promised, what happened step by
-// step, why it cannot be right, which faults were active, how it could be a false alarm, and what
-// proves it. story.cpp gives it the form of the terminal and of story.txt,
-// reports/page/story_card.hpp that of the page; verdict.json has its headline.
+// The explanation that all reports share, built once from a run's record, history and verdicts.
 //
-// A story borrows what its report borrows. Cost: linear in the operations, once for
-// each chapter.
+// Every verdict that is not valid gets a chapter: the guarantee, what happened step by step, why
+// that is a violation, the active faults, possible false alarms, and the proof. story_text.cpp
+// renders it for the terminal and story.txt, and reports/page/story_card.hpp for the HTML page. It
+// is also part of verdict.json.
+//
+// An explanation points into the same data as its Report. Cost: linear in the operations for each
+// chapter.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@
 
 namespace faultrig {
 
-// What belongs to a chapter and is too long for its first screen. Each part may be empty.
+// A section of details that is too long for a chapter's first screen. Each part may be empty.
 struct Exhibit {
   std::string title;
   std::vector<Operation> operations = {};  // a table
@@ -42,60 +43,65 @@ struct FalseAlarm {
   std::string text() const { return topic + ": " + answer; }
 };
 
+// The explanation of one invalid or unknown verdict.
 struct Chapter {
   std::string checker = {};
   Validity validity = Validity::unknown;
-  std::string headline = {};              // empty where the first step says it
-  std::string when = {};                  // "at 1.492 s"; empty where there are no times
-  std::string promise = {};               // empty where nobody can say it in one sentence
-  std::vector<Sentence> steps = {};       // what happened, in order; reasons where nothing did
+  std::string headline = {};              // empty if the first step serves as the headline
+  std::string when = {};                  // "at 1.492 s"; empty if there are no times
+  std::string promise = {};               // the guarantee in one sentence; may be empty
+  std::vector<Sentence> steps = {};       // what happened, in order, or else the verdict's reasons
   std::vector<std::string> excerpt = {};  // lines to show as they are, such as a stack
-  std::vector<Sentence> certain = {};     // why it cannot be right
-  std::optional<ActiveFaults> in_force;   // nothing where the run had no faults
-  bool are_faults_earlier = false;        // `in_force` has the faults before it, active or not
-  std::vector<Sentence> helps = {};       // of an unknown verdict: what would decide it
+  std::vector<Sentence> certain = {};     // why this is certainly a violation
+  std::optional<ActiveFaults> in_force;   // the faults active at the time; nullopt to omit them
+  bool are_faults_earlier = false;        // it lists all earlier faults, active or not
+  std::vector<Sentence> helps = {};       // what to try next, such as to resolve an unknown verdict
   std::vector<FalseAlarm> doubts = {};
-  std::string pitfall = {};  // what it often comes from
+  std::string pitfall = {};  // a common cause of this anomaly; may be empty
 
-  std::vector<Operation> operations = {};      // that show it, in order of invocation
-  std::string_view numbered = {};              // what they are called: "T" for T1, T2 ...
-  std::vector<Operation> operations_too = {};  // of further steps; drawn, but no part of the proof
-  std::vector<std::int64_t> others = {};  // event indices of more that show the same, not drawn
-  std::int64_t impossible = -1;           // event index of the one whose answer cannot be
-  // What drawings say of an operation where that is not its own words: event -> "T1: read 3 -> 5".
+  std::vector<Operation> operations = {};      // the counterexample, in order of invocation
+  std::string_view numbered = {};              // the prefix of their labels: "T" for T1, T2 ...
+  std::vector<Operation> operations_too = {};  // drawn for context, but not part of the proof
+  std::vector<std::int64_t> others = {};  // event indices of further examples, which are not drawn
+  std::int64_t impossible = -1;  // event index of the operation with the wrong response, or -1
+  // Custom labels for operations in drawings, by event index: "T1: read 3 -> 5".
   std::map<std::int64_t, std::string> labels = {};
-  // Arrows between the operations drawn. Where there are some, the steps are their rows, in order.
+  // Arrows between the drawn operations. If there are any, each step corresponds to one row.
   std::vector<Tie> ties = {};
-  // Where more is wrong than the few operations show: a chart of all, which takes their place.
+  // An optional chart of all violations, which replaces the drawing of the few `operations`.
   std::string chart_caption = {};
   std::function<std::string(const StepNumbers&)> chart = {};
-  std::span<const NotIsolated::Anomaly> cycles = {};  // the first is the one that is told
+  std::span<const NotIsolated::Anomaly> cycles = {};  // the steps describe the first one
 
   std::vector<Exhibit> exhibits = {};
 };
 
+// The explanation of a run's result.
 struct Story {
   // The verdict in one sentence: "A stale read: key 0, answered by n2".
   std::string lead;
-  std::vector<Chapter> chapters;  // the one that leads comes first, unknown ones last
+  std::vector<Chapter> chapters;  // the most important first, unknown verdicts last
   std::string caveat = {};        // shown right below the lead, if most requests failed
 };
 
+// Builds the explanation of a report, with a chapter for each verdict that is not valid.
 Story tell(const Report& report);
 
-// As plain text of at most 98 columns (drawings excepted); one line where all is valid.
+// These render the explanation as plain text of at most 98 columns, except for drawings. A valid
+// run takes one line.
 std::string story(const Report& report);
 std::string story(const Report& report, const Story& told);
+// Returns the verdict in one sentence (Story::lead).
 std::string lead(const Report& report);
 
-// What proves it as a case for a test file: `check linearizable model=...`, the operations below it
-// and `invalid` at the end. Empty where there are too many to draw, or where they are not wrong
-// alone.
+// These draw the counterexample as a case for a test file: `check linearizable model=...`, a
+// timeline, and `invalid`. The result is empty if there are too many operations, or they are not a
+// violation on their own.
 std::string drawn_core(const NotLinearizable& evidence);
 std::string drawn_contradiction(const NotCausal& evidence);
 std::string drawn_finding(const BrokenProperties& evidence);
 
-// Whether the run's hints may name a known bug, and so take the place of the likely cause.
+// Returns whether the run's hints may name a known bug, and so replace the generic likely cause.
 bool has_better_cause(const RunRecord& record);
 
 }  // namespace faultrig

@@ -15,40 +15,37 @@
 
 namespace faultrig {
 
-// Anomalies of transactions in words: what they are called, who took part, and for a cycle why
-// each comes after the one before it, so that none can come first.
-
-// "Write skew (G2-item)".
+// Returns the title of an anomaly: "Write skew (G2-item)".
 std::string anomaly_title(const NotIsolated::Anomaly& anomaly);
-// Why `step.to` comes after `step.from`: "it appended 7 to key 3 after T1's 5". Numbers count from
-// 1, in order of invocation.
+// Explains why `step.to` follows `step.from`: "it appended 7 to key 3 after T1's 5". Transactions
+// are numbered from 1, in order of invocation.
 std::string step_words(const NotIsolated::Anomaly& anomaly, const NotIsolated::Step& step);
-// What is wrong, of an anomaly without a cycle.
+// Describes an anomaly that has no cycle.
 std::string anomaly_words(const NotIsolated::Anomaly& anomaly);
-// Why there is no order for its transactions, or what else is wrong.
+// Explains why the anomaly's transactions cannot be ordered, or what else is wrong with them.
 std::vector<Sentence> why_wrong(const NotIsolated::Anomaly& anomaly);
 
-// The first anomaly in one sentence.
+// Summarizes the first anomaly in one sentence.
 std::string isolation_headline(const NotIsolated& evidence);
 
-// Every level of isolation and whether the history keeps it, below the strongest that it does.
+// Checks the history against every isolation level, and returns a text with the strongest levels
+// that hold, followed by the result for each.
 std::string isolation_ladder(const History& history, const Value& initial,
                              const Assumptions& assumptions, const CheckBudget& budget);
 
-// What transactions did, briefly: for drawings and lists, where a whole answer has no room.
-
-// "read key 0, append 7 to key 1 (failed)", "read key 1 -> [1,(4 more),6,7]". Where `keys` are
-// named, what was done to others is "...". An operation that is no transaction is told as
-// operation_words does.
+// Describes a transaction briefly, for drawings and lists: "read key 0, append 7 to key 1
+// (failed)", "read key 1 -> [1,(4 more),6,7]". If `keys` are given, steps on other keys become
+// "...". Any other operation is described by `operation_words`.
 std::string transaction_words(const Operation& operation, std::span<const Value> keys = {});
 
-// "T2: ..., append 7 to key 1": one of those who took part, with the keys that the anomaly is
-// about.
+// Describes one transaction of the anomaly, showing only the keys involved: "T2: ..., append 7 to
+// key 1".
 std::string member_words(const NotIsolated::Anomaly& anomaly, std::size_t index);
 
-// "In place 2 T1 read 3 and T2 read 2.", where two of them read one list in two orders; else empty.
+// Says where two reads of a list diverge: "At position 2, T1 read 3 and T2 read 2." Returns an
+// empty string if they do not.
 std::string parting_words(const NotIsolated::Anomaly& anomaly);
-// "T1's 7 in key 3": what the reader saw of a transaction that it saw only in part.
+// Names the write that the reader did see of a partly visible transaction: "T1's 7 in key 3".
 std::string seen_write_words(const NotIsolated::Anomaly& anomaly);
 
 }  // namespace faultrig

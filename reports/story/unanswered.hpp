@@ -1,5 +1,4 @@
-// Explains operations that all had the same outcome: none succeeded, or none of a kind is known.
-// Cost: linear.
+// Explains runs in which most or all operations failed or timed out. Cost: linear.
 #pragma once
 
 #include <span>
@@ -10,20 +9,22 @@
 
 namespace faultrig {
 
-// "No request was answered: 250 timed out", "None of 40 operations succeeded: 40 x not-leader";
-// empty when one succeeded or there was none.
+// Describes a run without any success: "No request was answered: 250 timed out", "None of 40
+// operations succeeded: 40 x not-leader". Returns an empty string if an operation succeeded or
+// there were none.
 std::string nothing_succeeded(std::span<const Operation> operations);
 
-// "506 of 575 requests failed for the same reason: ..." if more than half did but some succeeded,
-// and otherwise empty. Failed preconditions are normal results and do not count.
+// Returns "506 of 575 requests failed for the same reason: ..." if more than half did but some
+// succeeded, and otherwise an empty string. Failed preconditions are normal results and do not
+// count.
 std::string dominant_failure(std::span<const Operation> operations);
 
-// What would let more operations succeed, by how they failed: of the kinds that never succeeded,
-// else of all.
+// Suggests how to make more operations succeed, based on their errors. It considers the kinds of
+// operation that never succeeded, or all if there are none.
 std::string advice_on_failures(std::span<const Operation> operations);
 
-// "26 of 54 reads timed out, and nothing was broken on purpose"; empty where hardly any did, and
-// for runs with faults.
+// Returns a warning if more than 5% of one kind of request timed out in a run without faults;
+// otherwise an empty string.
 std::string unanswered_in_peace(const Report& report);
 
 }  // namespace faultrig

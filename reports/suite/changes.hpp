@@ -1,4 +1,4 @@
-// What changed from one suite to the next: by cell, and by what was found.
+// Groups the failures of a suite into problems, and compares the results of two runs of a suite.
 #pragma once
 
 #include <string>
@@ -8,17 +8,17 @@
 
 namespace faultrig {
 
-// Cells of one defect, most likely: they show the same anomaly, or did not pass for one reason.
+// A group of cells that probably share one defect: they show the same anomaly, or did not pass for
+// the same reason.
 struct SuiteProblem {
   std::string name;
   Standing standing = Standing::passed;  // the worst of its cells
-  std::vector<const CellResult*> cells;  // the one with most to tell first
+  std::vector<const CellResult*> cells;  // the most informative first
 };
-// By what a cell that is no good news is grouped: the fingerprint of an anomaly, else the reason
-// without its figures, which differ from seed to seed.
+// Returns the key by which a failing cell is grouped: its anomaly's fingerprint, or else its reason
+// without the numbers, which vary by seed.
 std::string problem_name(const CellResult& cell);
-// The problems of all cells that are no good news, the worst first. Cells that were not run are
-// left out.
+// Groups all failing cells into problems, the worst first. Cells that were not run are left out.
 std::vector<SuiteProblem> problems_of(const SuiteResults& results);
 
 struct CellChange {
@@ -26,12 +26,13 @@ struct CellChange {
   const CellResult* after = nullptr;   // nullptr: it is gone
 };
 
-// Borrows from both results. Cells that were not run on either side say nothing and are left out.
+// The differences between two results, into both of which it points. Cells that were not run on
+// either side are left out.
 struct SuiteChanges {
-  std::vector<CellChange> worse;             // good news before and none now
-  std::vector<CellChange> better;            // the other way round
-  std::vector<CellChange> other;             // bad both times, but otherwise
-  std::vector<const CellResult*> new_cells;  // that are no good news
+  std::vector<CellChange> worse;             // passed before, and fail now
+  std::vector<CellChange> better;            // failed before, and pass now
+  std::vector<CellChange> other;             // fail both times, but differently
+  std::vector<const CellResult*> new_cells;  // added cells that fail
   std::vector<std::string> new_problems;     // names
   std::vector<std::string> gone_problems;
   std::size_t same = 0;
@@ -39,10 +40,11 @@ struct SuiteChanges {
   std::size_t removed = 0;
 };
 SuiteChanges changes_between(const SuiteResults& before, const SuiteResults& after);
-// Whether a cell shows an anomaly that had shown none, or one that no cell had shown.
+// Returns whether a cell has an anomaly that had none before, or an anomaly appears that no cell
+// had.
 bool has_new_anomaly(const SuiteChanges& changes);
 
-// For a terminal; the names are those of the two files.
+// Formats the changes for a terminal.
 std::string changes_in_words(const SuiteChanges& changes);
 
 }  // namespace faultrig

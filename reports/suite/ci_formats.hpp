@@ -8,37 +8,33 @@
 
 namespace faultrig {
 
-// A suite as JUnit XML: a test case a cell, in a test suite for each target and workload.
+// Returns JUnit XML with a test case for each cell, in a test suite for each target and workload.
+// `folder` is the suite's folder relative to the working directory, from which CI systems resolve
+// attachments.
 //
-// An anomaly is a failure, and its body has the whole story, since GitLab shows nothing else.
-// What says neither yes nor no is an error, unless the gate lets it pass: then it is skipped, as
-// are quarantined cells and those that were not run. Cells of other shards are left out, so that
-// no case appears twice.
-
-// `folder` is that of the suite, from where CI systems look for attachments: the working folder.
+// An anomaly is a failure whose body has the whole explanation, since GitLab shows nothing else. An
+// inconclusive cell is an error, or skipped if the gate allows it. Quarantined cells and those that
+// were not run are skipped too. Cells of other shards are left out, so that no case appears twice.
 std::string suite_junit(const SuiteResults& results, const std::string& folder);
 
-// A suite in small formats that others read: TAP 14, the badge of shields.io, and OpenMetrics,
-// which GitLab shows in merge requests and monitoring systems keep.
-
+// Returns the results in TAP 14, the Test Anything Protocol.
 std::string suite_tap(const SuiteResults& results);
-// https://shields.io/badges/endpoint-badge
+// Returns the JSON of a status badge: https://shields.io/badges/endpoint-badge
 std::string suite_badge(const SuiteResults& results);
+// Returns the results as OpenMetrics, for GitLab's merge requests and for monitoring systems.
 std::string suite_metrics(const SuiteResults& results);
 
-// A suite as Markdown: for a comment on a merge request, an issue, or the summary of a CI job. And
-// the annotations of GitHub, which are lines on standard output.
-
-// Comments may have 64 kB, the summary of a step 1 MiB; over it GitHub drops the whole.
+// GitHub allows 64 kB for a comment and 1 MiB for a step summary, and drops anything larger.
 inline constexpr std::size_t max_comment_size = 60'000;
 inline constexpr std::size_t max_step_summary_size = 900'000;
 
-// At most `longest` bytes: stories are left out first. `changes`, where there is something to
-// compare with, tells what is new.
+// Returns Markdown for a merge request, an issue or a job summary. It has at most `longest` bytes;
+// explanations are dropped first. `changes` marks what is new, and is nullptr without a baseline.
 std::string suite_markdown(const SuiteResults& results, const SuiteChanges* changes,
                            std::size_t longest);
 
-// At most five, the worst first: GitHub shows ten a step, and hides the rest without a word.
+// Returns GitHub annotations, as lines for standard output. There are at most five, the worst
+// first, because GitHub silently hides any beyond ten for each step.
 std::string github_annotations(const SuiteResults& results);
 
 }  // namespace faultrig

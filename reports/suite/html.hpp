@@ -1,9 +1,8 @@
-// The page of a suite, one file in the form of all pages: what went wrong, grouped by what is
-// likely one defect, and the matrix with a square for each cell. Links lead into the pages of the
-// runs.
+// The HTML page of a suite: its failures, grouped by probable defect, and a matrix with a square
+// for each cell. They link to the pages of the runs.
 //
-// A square costs some 30 bytes, so that pages of ten thousand cells open at once; of more than a
-// few in one place, those that passed are a number.
+// A square takes about 30 bytes, so a page of ten thousand cells opens at once. If one entry of the
+// matrix has more than a few cells, those that passed are only counted.
 #pragma once
 
 #include <string>
@@ -13,7 +12,7 @@
 
 namespace faultrig {
 
-// `changes` may be nullptr: there is no baseline.
+// Returns the page. `changes` is nullptr if there is no baseline.
 std::string suite_html(const SuiteResults& results, const SuiteChanges* changes);
 
 }  // namespace faultrig

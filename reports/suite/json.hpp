@@ -13,11 +13,12 @@ namespace faultrig {
 inline constexpr std::int64_t suite_format = 1;
 
 std::string suite_json(const SuiteResults& results);
-// Throws UsageError where the text is none, or newer than this release knows.
+// Parses suite.json. Throws UsageError if it is malformed, or its format is newer than this
+// release.
 SuiteResults read_suite_json(std::string_view text, const std::string& file);
 
 Value to_value(const CellResult& result);
-// Throws UsageError where `value` is no result; `file` is for the message.
+// Parses the result of one cell. Throws UsageError, which names `file`, if it is malformed.
 CellResult cell_result_from(const Value& value, const std::string& file);
 
 }  // namespace faultrig

@@ -5,9 +5,7 @@
 
 namespace faultrig {
 
-// The style sheet of all pages, and the few lines of script that a build without a bundler has.
-// Nothing is fetched from anywhere.
-
+// The CSS that all pages share. It loads no external resources.
 inline constexpr std::string_view page_style = R"css(
 :root{--paper:#fbfbf9;--ink:#1d2025;--soft:#666c76;--line:#dcdcd6;--card:#fff;
 --valid:#1a7f4b;--unknown:#955c00;--invalid:#c0262d;
@@ -160,6 +158,7 @@ padding:1px 6px}
 dialog dl{display:grid;grid-template-columns:auto 1fr;gap:6px 14px;margin:10px 0}dialog dd{margin:0}
 )css";
 
+// The minimal script of a build without a bundler.
 inline constexpr std::string_view page_script = R"js(
 document.querySelectorAll('button[data-copy]').forEach(function(button){
 button.addEventListener('click',function(){
@@ -167,8 +166,7 @@ var text=document.getElementById(button.dataset.copy).textContent;
 navigator.clipboard.writeText(text).then(function(){button.textContent='copied'});});});
 )js";
 
-// What pages that are lists add to the common style: of a suite, of a class.
-
+// Additional CSS for the list pages of a suite or a class.
 inline constexpr std::string_view list_style = R"css(
 .tools{margin:10px 0}.tools input[type=search]{max-width:420px}[hidden]{display:none!important}
 header.neutral{border-color:var(--focus)}h1.neutral{color:var(--focus)}
@@ -184,8 +182,7 @@ main a{color:var(--focus)}tbody th{color:var(--ink);border-bottom:1px solid var(
 @media print{.tools,button{display:none}}
 )css";
 
-// The style of the run that the script draws: the timeline, the plots and the tables.
-
+// The CSS of the interactive run explorer: the timeline, the plots and the tables.
 inline constexpr std::string_view explorer_style = R"css(
 #explorer{margin:18px 0}
 #explorer h2{margin:0 0 6px}
