@@ -1,4 +1,4 @@
-// Limits the steps and memory of one Lua state, including the steps of its pattern matching.
+// Limits the steps and memory of one Lua state.
 //
 // Instructions are counted by a hook, and library functions that can run long pay for their work in
 // advance. Both counts are the same on every machine. Only a loop of single expensive instructions,
@@ -10,7 +10,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string_view>
 
 #include "checkers/script.hpp"
 
@@ -71,31 +70,5 @@ class LuaLimits {
 // Returns the line of the user's script that is running; 0 if none is.
 int line_of_user(lua_State* lua);
 inline constexpr const char* user_chunk = "=script";  // the chunk name of the user's script
-
-}  // namespace faultrig
-
-namespace faultrig {
-
-// The arguments of a Lua pattern search, such as string.find or string.gmatch.
-struct PatternSearch {
-  std::string_view subject, pattern;
-  std::size_t start = 0;
-  std::int64_t max_matches = 1;
-  bool may_anchor = true;  // `^` is an ordinary character for gmatch
-  bool is_plain = false;   // no character is special
-};
-
-struct PatternCost {
-  std::int64_t steps = 0;  // more than `max_steps` if the search was abandoned
-  std::int64_t matches = 0;
-};
-
-// Returns how many steps a pattern search takes. Lua's matcher backtracks and cannot be
-// interrupted, so the same search is first made here, where steps are counted. Only if it ends in
-// time does Lua's own function run, and produce the result or the error message. A malformed
-// pattern ends the search where Lua would raise an error.
-//
-// Source: the Lua 5.4 reference manual, section 6.4.1. Cost: as Lua's matcher, up to `max_steps`.
-PatternCost pattern_cost(const PatternSearch& search, std::int64_t max_steps);
 
 }  // namespace faultrig

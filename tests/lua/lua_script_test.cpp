@@ -7,7 +7,7 @@
 #include <array>
 
 #include "checkers/history/json.hpp"
-#include "checkers/lua/lua_limits.hpp"
+#include "checkers/lua/lua_pattern.hpp"
 #include "harness/random.hpp"
 
 namespace faultrig {
