@@ -24,8 +24,8 @@ namespace {
 Anomaly unexplained(const NotLinearizable& evidence) {
   Anomaly anomaly;
   anomaly.title = "An impossible order";
-  const std::span<const Operation> told = operations_near_failure(evidence);
-  if (told.size() < evidence.core.size()) {
+  const std::span<const Operation> nearby = operations_near_failure(evidence);
+  if (nearby.size() < evidence.core.size()) {
     if (!evidence.refused.empty()) {
       const NotLinearizable::Refused& refused = evidence.refused.front();
       anomaly.sentences.push_back(fate_of(refused.operation));
@@ -33,15 +33,15 @@ Anomaly unexplained(const NotLinearizable& evidence) {
           fmt::format("No order got past this operation: {}.", shown(refused.reason, 400)));
     }
     anomaly.sentences.emplace_back(
-        fmt::format("These are the {} operations around it.", told.size()));
+        fmt::format("These are the {} operations around it.", nearby.size()));
   }
-  for (const Operation& operation : told) anomaly.sentences.push_back(fate_of(operation));
+  for (const Operation& operation : nearby) anomaly.sentences.push_back(fate_of(operation));
   return anomaly;
 }
 
 // An index of lock releases, which finds the earliest invocation among those that completed after a
 // given event. Cost: O(n log n) once, then O(log n).
-class Releases {
+class ReleaseIndex {
  public:
   void add(const Operation& release) {
     by_end_.push_back({release.completed_at, release.invoked_at});
@@ -73,9 +73,9 @@ class Releases {
 bool is_fenced_lock(const std::string& model) { return model.ends_with("fenced-lock"); }
 
 // Finds two clients that had both acquired a lock before either began to release it.
-class LockAnomaly {
+class LockAnomalyFinder {
  public:
-  LockAnomaly(const NotLinearizable& evidence, std::span<const Operation> operations)
+  LockAnomalyFinder(const NotLinearizable& evidence, std::span<const Operation> operations)
       : evidence_(evidence),
         has_owners_(evidence.model == "reentrant-lock" || is_fenced_lock(evidence.model)) {
     for (const Operation& operation : operations) {
@@ -97,7 +97,7 @@ class LockAnomaly {
       if (until < acquire->completed_at) continue;
       const bool is_held = holder != nullptr && acquire->completed_at < held_until;
       if (is_held && (!has_owners_ || owner_of(*holder) != owner_of(*acquire))) {
-        return told(*holder, *acquire);
+        return describe_holders(*holder, *acquire);
       }
       if (until <= held_until) continue;
       holder = acquire;
@@ -109,7 +109,7 @@ class LockAnomaly {
  private:
   struct Owner {
     std::int64_t depth = 0;  // its acknowledged acquires that it has not tried to release
-    Releases releases;       // those of its releases that may have freed the lock
+    ReleaseIndex releases;   // those of its releases that may have freed the lock
   };
 
   Value owner_of(const Operation& operation) const {
@@ -131,7 +131,7 @@ class LockAnomaly {
     }
   }
 
-  Anomaly told(const Operation& first, const Operation& second) const {
+  Anomaly describe_holders(const Operation& first, const Operation& second) const {
     std::vector<Sentence> sentences = {
         fate_of(first), fate_of(second),
         fmt::format("Neither had begun to release {} by then.", object_words(evidence_))};
@@ -158,7 +158,7 @@ class LockAnomaly {
   bool has_owners_;
   std::vector<const Operation*> acquires_;  // acknowledged, by completion
   std::map<Value, Owner> owners_;
-  Releases releases_for_others_;
+  ReleaseIndex releases_for_others_;
 };
 
 using Operations = std::vector<const Operation*>;
@@ -195,9 +195,9 @@ bool same(const Operation& a, const Operation& b) { return a.invoked_at == b.inv
 // Classifies the violation of a register. It considers every write that could explain a value,
 // including repeated values, so that the reported kind is certain. Each `find_` method returns
 // whether it found its anomaly, which it stores in `found_`.
-class RegisterAnomaly {
+class RegisterAnomalyFinder {
  public:
-  RegisterAnomaly(const NotLinearizable& evidence, std::span<const Operation> operations)
+  RegisterAnomalyFinder(const NotLinearizable& evidence, std::span<const Operation> operations)
       : evidence_(evidence), object_(object_words(evidence)) {
     for (const Operation& operation : operations) {
       if (operation.key == evidence.key) all_.push_back(&operation);
@@ -209,10 +209,12 @@ class RegisterAnomaly {
   }
 
   Anomaly recognise() {
-    const bool is_plain = std::all_of(all_.begin(), all_.end(), [](const Operation* operation) {
-      return only_reads(*operation) || written(*operation);
-    });
-    if (is_plain) impossible_value() || double_cas() || overwritten_read() || went_back();
+    const bool has_only_register_operations = std::all_of(
+        all_.begin(), all_.end(),
+        [](const Operation* operation) { return only_reads(*operation) || written(*operation); });
+    if (has_only_register_operations)
+      find_impossible_value() || find_double_cas() || find_overwritten_read() ||
+          find_value_regression();
     return found_;
   }
 
@@ -224,7 +226,7 @@ class RegisterAnomaly {
   }
 
   // Returns a clause like "process 7 read 38 from key 17 on n2 at 4.125 s (event 4)".
-  std::string told(const Operation& operation) const {
+  std::string observation_clause(const Operation& operation) const {
     if (!is_cas(operation)) {
       return asking(operation,
                     fmt::format("read {} from {}", value_words(*seen(operation)), object_));
@@ -234,41 +236,42 @@ class RegisterAnomaly {
                               value_words(*seen(operation)), value_words(*written(operation))));
   }
 
-  Sentence answer_of(const Operation& witness) const {
-    return {capital(told(witness)) + ".", {witness.invoked_at}};
+  Sentence observation_sentence(const Operation& witness) const {
+    return {capital(observation_clause(witness)) + ".", {witness.invoked_at}};
   }
 
   // Returns the operations that may have written `value` before `witness` completed.
-  Operations putters_of(const Value& value, const Operation& witness) const {
-    Operations putters;
+  Operations possible_writers(const Value& value, const Operation& witness) const {
+    Operations writers;
     for (const Operation* operation : all_) {
       if (operation->outcome == Outcome::fail || written(*operation) != value) continue;
       if (!same(*operation, witness) && began_before_end_of(*operation, witness)) {
-        putters.push_back(operation);
+        writers.push_back(operation);
       }
     }
-    return putters;
+    return writers;
   }
 
   // Looks for a value in the core that no operation can have written in time.
-  bool impossible_value() {
+  bool find_impossible_value() {
     for (const Operation* witness : core_) {
       const std::optional<Value> value = seen(*witness);
       if (!value || *value == evidence_.initial) continue;
-      if (!putters_of(*value, *witness).empty()) continue;
-      return failed_write(*witness) || future_value(*witness) || phantom_value(*witness);
+      if (!possible_writers(*value, *witness).empty()) continue;
+      return find_failed_write(*witness) || find_future_value(*witness) ||
+             find_phantom_value(*witness);
     }
     return false;
   }
 
-  bool failed_write(const Operation& witness) {
+  bool find_failed_write(const Operation& witness) {
     for (const Operation* writer : all_) {
       if (writer->outcome != Outcome::fail || written(*writer) != seen(witness)) continue;
       if (!began_before_end_of(*writer, witness)) continue;
-      return report(
-          Shape::failed_write, "A write that was reported as failed took effect",
-          {fate_of(*writer), {fmt::format("Yet {}.", told(witness)), {witness.invoked_at}}},
-          witness);
+      return report(Shape::failed_write, "A write that was reported as failed took effect",
+                    {fate_of(*writer),
+                     {fmt::format("Yet {}.", observation_clause(witness)), {witness.invoked_at}}},
+                    witness);
     }
     return false;
   }
@@ -283,16 +286,16 @@ class RegisterAnomaly {
              });
     });
   }
-  std::string if_initial(const Value& value) const {
-    const std::string words = value_words(value);
+  std::string initial_value_hint(const Value& value) const {
+    const std::string text = value_words(value);
     const char* quote = value.is_integer() ? "" : "'";
     return fmt::format(
         "If {} held {} from the start, this is not an anomaly. Check the history with `faultrig "
         "check --model {} --initial {}{}{}`.",
-        object_, words, evidence_.model, quote, words, quote);
+        object_, text, evidence_.model, quote, text, quote);
   }
 
-  bool future_value(const Operation& witness) {
+  bool find_future_value(const Operation& witness) {
     const Value value = *seen(witness);
     const auto first = std::find_if(all_.begin(), all_.end(), [&](const Operation* writer) {
       return writer->outcome != Outcome::fail && written(*writer) == value &&
@@ -300,25 +303,28 @@ class RegisterAnomaly {
     });
     if (first == all_.end()) return false;
     std::vector<Sentence> sentences = {
-        answer_of(witness),
+        observation_sentence(witness),
         {fmt::format("The first {} of {} was not invoked until later{}.", (*first)->f,
                      value_words(value), when_asked(**first)),
          {(*first)->invoked_at}}};
-    if (is_zero_value(value) && may_be_initial(value)) sentences.push_back(if_initial(value));
+    if (is_zero_value(value) && may_be_initial(value))
+      sentences.push_back(initial_value_hint(value));
     return report(Shape::future_value, "A value from the future", std::move(sentences), witness);
   }
 
-  bool phantom_value(const Operation& witness) {
+  bool find_phantom_value(const Operation& witness) {
     const Value value = *seen(witness);
     const bool is_written_later = std::any_of(
         all_.begin(), all_.end(), [&](const Operation* each) { return written(*each) == value; });
     const char* when =
         is_written_later ? "At that point, no client had written" : "No client ever wrote";
     std::vector<Sentence> sentences = {
-        answer_of(witness), fmt::format("{} {} to {}.", when, value_words(value), object_)};
-    const std::string twin = difference_in_type(value, all_values());
-    if (!twin.empty()) sentences.push_back(twin);
-    if (twin.empty() && may_be_initial(value)) sentences.push_back(if_initial(value));
+        observation_sentence(witness),
+        fmt::format("{} {} to {}.", when, value_words(value), object_)};
+    const std::string type_mismatch = difference_in_type(value, all_values());
+    if (!type_mismatch.empty()) sentences.push_back(type_mismatch);
+    if (type_mismatch.empty() && may_be_initial(value))
+      sentences.push_back(initial_value_hint(value));
     return report(Shape::phantom_value, "A value that was never written", std::move(sentences),
                   witness);
   }
@@ -333,20 +339,20 @@ class RegisterAnomaly {
   }
 
   // Returns how often the register can have been set to `value`, counting its initial state.
-  std::size_t times_put(const Value& value) const {
+  std::size_t write_count(const Value& value) const {
     const auto puts = std::count_if(all_.begin(), all_.end(), [&](const Operation* operation) {
       return operation->outcome != Outcome::fail && written(*operation) == value;
     });
     return static_cast<std::size_t>(puts) + (value == evidence_.initial ? 1 : 0);
   }
 
-  bool double_cas() {
+  bool find_double_cas() {
     for (std::size_t i = 0; i < core_.size(); ++i) {
       for (std::size_t j = i + 1; j < core_.size(); ++j) {
         const Operation& first = *core_[i];
         const Operation& second = *core_[j];
         if (!is_cas(first) || !is_cas(second) || !seen(first)) continue;
-        if (seen(first) != seen(second) || times_put(*seen(first)) > 1) continue;
+        if (seen(first) != seen(second) || write_count(*seen(first)) > 1) continue;
         return report(Shape::double_cas, "One value was replaced twice",
                       {fate_of(first), fate_of(second),
                        fmt::format("Both found {} in {}, but it was written only once, and the "
@@ -369,19 +375,19 @@ class RegisterAnomaly {
   // Returns whether every write of `value` that `witness` could have observed certainly took effect
   // before `newer`.
   bool is_older(const Value& value, const Operation& newer, const Operation& witness) const {
-    const Operations putters = putters_of(value, witness);
+    const Operations writers = possible_writers(value, witness);
     const bool was_initial = value == evidence_.initial;
-    if (putters.empty()) return was_initial;
-    if (putters.size() == 1 && !was_initial &&
+    if (writers.empty()) return was_initial;
+    if (writers.size() == 1 && !was_initial &&
         (seen(newer) == value || seen_before(value, newer) != nullptr)) {
       return true;
     }
-    return std::all_of(putters.begin(), putters.end(),
-                       [&](const Operation* putter) { return precedes(*putter, newer); });
+    return std::all_of(writers.begin(), writers.end(),
+                       [&](const Operation* writer) { return precedes(*writer, newer); });
   }
 
   // Looks for a read of an old value that began after a newer write was acknowledged.
-  bool overwritten_read() {
+  bool find_overwritten_read() {
     for (const Operation* reader : core_) {
       const std::optional<Value> value = seen(*reader);
       if (!value) continue;
@@ -392,82 +398,84 @@ class RegisterAnomaly {
         if (!precedes(*candidate, *reader)) continue;
         if (is_older(*value, *candidate, *reader)) newer = candidate;
       }
-      if (newer != nullptr) return overwritten(*reader, *newer);
+      if (newer != nullptr) return report_stale_or_lost(*reader, *newer);
     }
     return false;
   }
 
-  bool overwritten(const Operation& reader, const Operation& newer) {
+  bool report_stale_or_lost(const Operation& reader, const Operation& newer) {
     const Value new_value = *written(newer);
     std::vector<Sentence> sentences;
-    const Operations old_writers = putters_of(*seen(reader), reader);
+    const Operations old_writers = possible_writers(*seen(reader), reader);
     if (!old_writers.empty()) {
       const Operation& old_writer = *old_writers.back();
       sentences.push_back(fate_of(old_writer));
       const Operation* const earlier = seen_before(*seen(reader), newer);
       if (!precedes(old_writer, newer) && earlier != nullptr) {
-        sentences.push_back(answer_of(*earlier));
+        sentences.push_back(observation_sentence(*earlier));
       }
     }
     sentences.push_back(fate_of(newer));
-    sentences.push_back({fmt::format("{}, {}{}.", capital(later_words(newer, reader)), told(reader),
-                                     old_writers.empty() ? ", as if nothing had been written" : ""),
-                         {reader.invoked_at}});
-    const Aftermath aftermath = aftermath_of(reader, newer);
-    if (aftermath.is_gone) {
+    sentences.push_back(
+        {fmt::format("{}, {}{}.", capital(later_words(newer, reader)), observation_clause(reader),
+                     old_writers.empty() ? ", as if nothing had been written" : ""),
+         {reader.invoked_at}});
+    const MissedWrite missed = analyze_missed_write(reader, newer);
+    if (missed.is_lost) {
       sentences.push_back(fmt::format(
           "No later operation saw {}, and nothing overwrote it. {} all returned older values, "
           "including the node that acknowledged the write, so the write was lost.",
-          value_words(new_value), listed(aftermath.behind)));
+          value_words(new_value), listed(missed.stale_nodes)));
       return report(Shape::lost_write, "An acknowledged write was lost", sentences, reader);
     }
     sentences.push_back(
         fmt::format("A read that starts after {} was acknowledged must return {} or a later value.",
                     operation_words(newer), value_words(new_value)));
-    if (aftermath.was_never_seen && aftermath.behind.size() > 1) {
+    if (missed.was_never_seen && missed.stale_nodes.size() > 1) {
       sentences.push_back(
           fmt::format("No operation ever saw {}, and {} returned older values, so the write may "
                       "have been lost.",
-                      value_words(new_value), listed(aftermath.behind)));
+                      value_words(new_value), listed(missed.stale_nodes)));
     }
     return report(Shape::stale_read, "A stale read", sentences, reader);
   }
 
   // What the rest of the history shows about a write that a read missed.
-  struct Aftermath {
+  struct MissedWrite {
     bool was_never_seen = true;
-    bool is_gone = true;              // the write is certainly lost
-    std::vector<std::string> behind;  // the nodes that returned the older value; sorted
+    bool is_lost = true;                   // the write is certainly lost
+    std::vector<std::string> stale_nodes;  // the nodes that returned the older value; sorted
   };
 
   // To its clients, a lagging replica looks like a lost write. So the write counts as lost only if
   // every node that responds, including the one that acknowledged it, stays stale to the end, and
   // no other write can have replaced it.
-  Aftermath aftermath_of(const Operation& reader, const Operation& newer) const {
-    Aftermath aftermath;
-    std::set<std::string> behind, answering;
+  MissedWrite analyze_missed_write(const Operation& reader, const Operation& newer) const {
+    MissedWrite missed;
+    std::set<std::string> stale_nodes, responding_nodes;
     for (const Operation* other : all_) {
       const bool may_replace = other->outcome != Outcome::fail && written(*other) &&
                                !same(*other, newer) && !precedes(*other, newer);
-      if (may_replace) aftermath.is_gone = false;
-      if (other->outcome == Outcome::ok) answering.insert(other->node);
+      if (may_replace) missed.is_lost = false;
+      if (other->outcome == Outcome::ok) responding_nodes.insert(other->node);
       const std::optional<Value> value = seen(*other);
       if (!value || same(*other, newer)) continue;
       if (value == written(newer)) {
-        aftermath.was_never_seen = false;
-        if (began_before_end_of(reader, *other)) aftermath.is_gone = false;
+        missed.was_never_seen = false;
+        if (began_before_end_of(reader, *other)) missed.is_lost = false;
       } else if (value == seen(reader) && precedes(newer, *other)) {
-        behind.insert(other->node);
+        stale_nodes.insert(other->node);
       }
     }
-    aftermath.behind.assign(behind.begin(), behind.end());
-    if (behind.size() < 2 || behind != answering || behind.contains("")) aftermath.is_gone = false;
-    if (behind.contains("")) aftermath.behind.clear();
-    return aftermath;
+    missed.stale_nodes.assign(stale_nodes.begin(), stale_nodes.end());
+    if (stale_nodes.size() < 2 || stale_nodes != responding_nodes || stale_nodes.contains(""))
+      missed.is_lost = false;
+    if (stale_nodes.contains("")) missed.stale_nodes.clear();
+    return missed;
   }
 
   // Looks for a read of a newer value that is followed by a read of an older one.
-  bool went_back() {
+  bool find_value_regression() {
     for (const Operation* first : core_) {
       for (const Operation* second : core_) {
         if (!seen(*first) || !seen(*second) || !precedes(*first, *second)) continue;
@@ -476,10 +484,11 @@ class RegisterAnomaly {
         if (newer == older || !was_before(older, newer, *first, *second)) continue;
         return report(
             Shape::value_went_back, "A value went back",
-            {{fmt::format("{}, and the response arrived{}.", capital(told(*first)),
+            {{fmt::format("{}, and the response arrived{}.", capital(observation_clause(*first)),
                           when_answered(*first)),
               {first->invoked_at}},
-             {fmt::format("{}, {}.", capital(later_words(*first, *second)), told(*second)),
+             {fmt::format("{}, {}.", capital(later_words(*first, *second)),
+                          observation_clause(*second)),
               {second->invoked_at}},
              fmt::format("Once {} has been seen, the older value {} must not be returned again.",
                          value_words(newer), value_words(older))},
@@ -495,7 +504,7 @@ class RegisterAnomaly {
                   const Operation& second) const {
     // All possible writes of `older` ended before `first` began, and `first` saw another value.
     if (is_older(older, first, second) && seen(first) != older) return true;
-    const Operations new_writers = putters_of(newer, first);
+    const Operations new_writers = possible_writers(newer, first);
     return new_writers.size() == 1 && newer != evidence_.initial &&
            is_older(older, *new_writers.front(), second);
   }
@@ -536,14 +545,14 @@ std::span<const Operation> operations_near_failure(const NotLinearizable& eviden
 }
 
 std::string difference_in_type(const Value& value, const std::vector<Value>& written) {
-  const auto twin = std::find_if(written.begin(), written.end(), [&](const Value& each) {
+  const auto type_mismatch = std::find_if(written.begin(), written.end(), [&](const Value& each) {
     return differs_only_in_type(value, each);
   });
-  if (twin == written.end()) return "";
+  if (type_mismatch == written.end()) return "";
   return fmt::format(
       "Only the type differs between {} and {}, which was written. If the client converted one to "
       "the other, this is not an anomaly in the system.",
-      shown(with_type(value), longest_value), shown(with_type(*twin), longest_value));
+      shown(with_type(value), longest_value), shown(with_type(*type_mismatch), longest_value));
 }
 
 std::string object_words(const NotLinearizable& evidence) {
@@ -578,14 +587,14 @@ Anomaly recognise_in_lock(const NotLinearizable& evidence, std::span<const Opera
   const bool is_lock = model == "mutex" || model == "reentrant-lock" || is_fenced_lock(model) ||
                        (model == "semaphore" && has_one_permit);
   if (!is_lock) return {};
-  return LockAnomaly(evidence, operations.empty() ? evidence.core : operations).recognise();
+  return LockAnomalyFinder(evidence, operations.empty() ? evidence.core : operations).recognise();
 }
 
 Anomaly recognise_in_register(const NotLinearizable& evidence,
                               std::span<const Operation> operations) {
   const std::string& model = evidence.model;
   const bool is_register = model == "register" || model == "cas-register" || model == "kv-map";
-  return is_register ? RegisterAnomaly(evidence, operations).recognise() : Anomaly();
+  return is_register ? RegisterAnomalyFinder(evidence, operations).recognise() : Anomaly();
 }
 
 }  // namespace faultrig

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <ranges>
-#include <set>
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
@@ -22,7 +21,6 @@
 #include "reports/story/crash_story.hpp"
 #include "reports/story/manifest_hints.hpp"
 #include "reports/story/operation_text.hpp"
-#include "reports/story/sent_requests.hpp"
 #include "reports/story/unanswered.hpp"
 #include "reports/text.hpp"
 #include "reports/words.hpp"
@@ -33,7 +31,7 @@ namespace {
 constexpr std::size_t max_reasons = 12;
 constexpr std::size_t max_reason_size = 800;
 
-void give_reasons(const std::vector<std::string>& reasons, Chapter& chapter) {
+void add_reasons_as_steps(const std::vector<std::string>& reasons, Chapter& chapter) {
   for (const std::string& reason : reasons) {
     chapter.steps.emplace_back(shown(reason, max_reason_size));
   }
@@ -41,7 +39,7 @@ void give_reasons(const std::vector<std::string>& reasons, Chapter& chapter) {
 }
 
 // Returns a placeholder operation at `time`, so that `active_faults` can be applied to an instant.
-Operation moment_at(Time time) {
+Operation placeholder_at(Time time) {
   Operation moment;
   moment.invoke_time = time;
   return moment;
@@ -102,8 +100,8 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
   chapter.steps = std::move(steps);
   chapter.when = "at " + seconds(broken.at);
   chapter.pitfall = pitfall_of(broken);
-  const bool is_calm = record.faults.empty() || record.faults.front().started > broken.at;
-  if (broken.property == "election-safety" && is_calm && !record.simulation) {
+  const bool is_before_faults = record.faults.empty() || record.faults.front().started > broken.at;
+  if (broken.property == "election-safety" && is_before_faults && !record.simulation) {
     chapter.pitfall =
         "No fault had been injected yet. Check that only a leader logs what `[roles]` looks for, "
         "and that an election needs a majority.";
@@ -114,7 +112,7 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
 void explain_broken_rule(const Report& report, Chapter& chapter) {
   const RunRecord& record = *report.record;
   explain_violation(record.broken_invariants.front(), record, chapter);
-  Operation moment = moment_at(record.broken_invariants.front().at);
+  Operation moment = placeholder_at(record.broken_invariants.front().at);
   moment.node = record.broken_invariants.front().node;
   const auto& events = record.broken_invariants.front().events;
   const SuspectPeriod period{events.empty() ? moment.invoke_time : events.front().at,
@@ -141,11 +139,11 @@ void explain_broken_rule(const Report& report, Chapter& chapter) {
       "This was observed in the nodes themselves, so it does not depend on any client's responses, "
       "clock or error codes.");
   chapter.doubts = {{"The rule", "only if this system does not guarantee it."}};
-  constexpr std::string_view checks_of_roles[] = {"election-safety", "monotonic-term",
-                                                  "single-vote",     "durable-term",
-                                                  "durable-vote",    "state-machine-safety"};
+  constexpr std::string_view role_checks[] = {"election-safety", "monotonic-term",
+                                              "single-vote",     "durable-term",
+                                              "durable-vote",    "state-machine-safety"};
   if (record.plan.has_own_manifest() && !record.simulation &&
-      strings::is_among(record.broken_invariants.front().property, checks_of_roles)) {
+      strings::is_among(record.broken_invariants.front().property, role_checks)) {
     chapter.helps.emplace_back(
         "This rests on [roles] in the manifest. If the quoted lines do not both give the node's "
         "own current state, correct the pattern or command there.");
@@ -168,7 +166,7 @@ void explain_disagreement(const Report& report, Chapter& chapter) {
       "had passed.");
   chapter.doubts = {{"Time", fmt::format("only if this system may take longer than {} to agree.",
                                          seconds(convergence.within))}};
-  const Operation healing = moment_at(convergence.begun);
+  const Operation healing = placeholder_at(convergence.begun);
   chapter.in_force = active_faults(*report.record, std::span(&healing, 1));
 }
 
@@ -221,7 +219,7 @@ void explain_failed_recovery(const Report& report, Chapter& chapter) {
 // Fills in the chapter of `progress` in a live run.
 void explain_stall(const RunRecord& record, Chapter& chapter) {
   if (!record.progress) return;
-  Operation stall = moment_at(record.progress->begun);
+  Operation stall = placeholder_at(record.progress->begun);
   stall.complete_time = record.progress->begun + record.progress->within;
   chapter.in_force = active_faults(record, std::span(&stall, 1));
   chapter.doubts = {
@@ -232,7 +230,7 @@ void explain_stall(const RunRecord& record, Chapter& chapter) {
 // Explains a run that tested too little, and suggests how to test more.
 void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& report,
              Chapter& chapter) {
-  give_reasons(verdict.reasons.empty() ? evidence.gaps : verdict.reasons, chapter);
+  add_reasons_as_steps(verdict.reasons.empty() ? evidence.gaps : verdict.reasons, chapter);
   if (report.record == nullptr || !report.record->environment_error.empty()) return;
   const bool lacks_faults = verdict.why.cause == UnknownCause::fault_missed ||
                             verdict.why.cause == UnknownCause::fault_without_effect;
@@ -255,49 +253,52 @@ void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& r
 void tell_of(const std::monostate&, const Verdict& verdict, const Report& report,
              Chapter& chapter) {
   const RunRecord* record = report.record;
-  const bool is_broken = record != nullptr && verdict.validity == Validity::invalid;
-  if (is_broken && verdict.checker == checks::convergence && record->convergence) {
+  const bool is_invalid_run = record != nullptr && verdict.validity == Validity::invalid;
+  if (is_invalid_run && verdict.checker == checks::convergence && record->convergence) {
     return explain_disagreement(report, chapter);
   }
-  if (const CrashList* failures = is_broken ? failures_of(verdict.checker, *record) : nullptr) {
+  if (const CrashList* failures =
+          is_invalid_run ? failures_of(verdict.checker, *record) : nullptr) {
     return explain_crashes(*failures, *record, chapter);
   }
-  give_reasons(verdict.reasons, chapter);
-  if (is_broken && (verdict.checker == checks::recovery || verdict.checker == checks::catch_up)) {
+  add_reasons_as_steps(verdict.reasons, chapter);
+  if (is_invalid_run &&
+      (verdict.checker == checks::recovery || verdict.checker == checks::catch_up)) {
     explain_failed_recovery(report, chapter);
   }
-  if (is_broken && verdict.checker == checks::progress && !record->simulation) {
+  if (is_invalid_run && verdict.checker == checks::progress && !record->simulation) {
     explain_stall(*record, chapter);
   }
-  if (is_broken && verdict.checker == checks::invariants && !record->broken_invariants.empty()) {
+  if (is_invalid_run && verdict.checker == checks::invariants &&
+      !record->broken_invariants.empty()) {
     explain_broken_rule(report, chapter);
   }
 }
 
 void tell_of(const Linearization&, const Verdict& verdict, const Report&, Chapter& chapter) {
-  give_reasons(verdict.reasons, chapter);
+  add_reasons_as_steps(verdict.reasons, chapter);
 }
 
 // Describes when the impossible operation was invoked, or else the span of the cited operations.
-std::string moment_of(const Chapter& chapter) {
+std::string violation_time_text(const Chapter& chapter) {
   if (chapter.validity != Validity::invalid || chapter.operations.empty()) return "";
   const auto found =
       std::ranges::find(chapter.operations, chapter.impossible, &Operation::invoked_at);
-  const Operation& it = found == chapter.operations.end() ? chapter.operations.back() : *found;
-  if (!has_times(it)) return "";
+  const Operation& culprit = found == chapter.operations.end() ? chapter.operations.back() : *found;
+  if (!has_times(culprit)) return "";
   // Final reads are named as such, because their times exceed the requested duration of the run.
-  const bool is_final = it.f == "final_read" || it.input == Value("final");
+  const bool is_final = culprit.f == "final_read" || culprit.input == Value("final");
   const Operation& first = chapter.operations.front();
   // Without a culprit, the last operation may only have revealed what an earlier one did.
-  if (found == chapter.operations.end() && ended_at(first) < it.invoke_time) {
+  if (found == chapter.operations.end() && ended_at(first) < culprit.invoke_time) {
     return fmt::format("between {} and {}{}", seconds(first.invoke_time),
-                       is_final ? "the final reads at " : "", seconds(it.invoke_time));
+                       is_final ? "the final reads at " : "", seconds(culprit.invoke_time));
   }
-  return (is_final ? "in the final reads at " : "at ") + seconds(it.invoke_time);
+  return (is_final ? "in the final reads at " : "at ") + seconds(culprit.invoke_time);
 }
 
 // Builds the chapter of one verdict, and supplies whatever its kind of evidence left unset.
-Chapter chapter_of(const Report& report, const Verdict& verdict) {
+Chapter build_chapter(const Report& report, const Verdict& verdict) {
   Chapter chapter;
   chapter.checker = verdict.checker;
   chapter.validity = verdict.validity;
@@ -305,7 +306,7 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   std::visit([&](const auto& evidence) { tell_of(evidence, verdict, report, chapter); },
              verdict.evidence);
   std::ranges::stable_sort(chapter.operations, {}, &Operation::invoked_at);
-  if (chapter.when.empty()) chapter.when = moment_of(chapter);
+  if (chapter.when.empty()) chapter.when = violation_time_text(chapter);
   if (report.record == nullptr || report.record->faults.empty()) {
     chapter.in_force.reset();
   } else if (!chapter.in_force && !chapter.operations.empty()) {
@@ -316,11 +317,14 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   }
   if (report.record != nullptr) {
     Time until = chapter.operations.empty() ? Time::max() : Time{};
-    for (const Operation& one : chapter.operations) until = std::max(until, ended_at(one));
+    for (const Operation& operation : chapter.operations)
+      until = std::max(until, ended_at(operation));
     Time from{};
-    for (const Operation& one : chapter.operations) {
-      const bool is_write = one.f == "write" || one.f == "add" || one.f == "enqueue";
-      if (is_write && one.outcome == Outcome::ok) from = std::max(from, one.invoke_time);
+    for (const Operation& operation : chapter.operations) {
+      const bool is_write =
+          operation.f == "write" || operation.f == "add" || operation.f == "enqueue";
+      if (is_write && operation.outcome == Outcome::ok)
+        from = std::max(from, operation.invoke_time);
     }
     chapter.pitfall = pitfall_in_run(chapter.pitfall, *report.record, from, until);
   }
@@ -341,14 +345,14 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
 
 // Returns the sort key of a chapter, lowest first: crashes, linearizability, other anomalies that
 // clients observed, other violations, and unknown verdicts.
-int rank_of(const Verdict& verdict) {
+int chapter_rank(const Verdict& verdict) {
   if (verdict.validity != Validity::invalid) return verdict.checker == checks::recovery ? 3 : 4;
   if (verdict.checker == checks::crashes) return -1;
   if (std::holds_alternative<NotLinearizable>(verdict.evidence)) return 0;
-  const bool is_told = std::holds_alternative<BrokenBank>(verdict.evidence) ||
-                       std::holds_alternative<NotIsolated>(verdict.evidence) ||
-                       std::holds_alternative<NotCausal>(verdict.evidence);
-  return is_told ? 1 : 2;
+  const bool is_client_anomaly = std::holds_alternative<BrokenBank>(verdict.evidence) ||
+                                 std::holds_alternative<NotIsolated>(verdict.evidence) ||
+                                 std::holds_alternative<NotCausal>(verdict.evidence);
+  return is_client_anomaly ? 1 : 2;
 }
 
 // Moves a user's rule to the front if it was violated before clients saw anything wrong, since it
@@ -373,7 +377,7 @@ std::string first_line(const std::string& text) {
 
 // Returns what ended the run early or made all requests fail, which explains any other unknown
 // verdict; empty if neither happened.
-std::string why_nothing_is_known(const Report& report) {
+std::string root_cause_of_unknown(const Report& report) {
   if (report.record != nullptr) {
     const RunRecord& record = *report.record;
     const std::string end = first_line(record.environment_error.empty() ? record.interrupted
@@ -384,9 +388,9 @@ std::string why_nothing_is_known(const Report& report) {
 }
 
 // Returns the one-sentence summary of the whole report.
-std::string lead_of(const Report& report, const std::vector<Chapter>& chapters) {
+std::string summary_sentence(const Report& report, const std::vector<Chapter>& chapters) {
   if (report.validity == Validity::unknown) {
-    if (std::string why = why_nothing_is_known(report); !why.empty()) return why;
+    if (std::string why = root_cause_of_unknown(report); !why.empty()) return why;
   }
   if (chapters.empty()) return capital(clean_words(report));
   const Chapter& first = chapters.front();
@@ -396,31 +400,9 @@ std::string lead_of(const Report& report, const std::vector<Chapter>& chapters) 
   return names_node && !reason.starts_with("the ") ? reason : capital(reason);
 }
 
-struct Doubtful {
-  std::uint64_t failed = 0;
-  std::uint64_t unknown = 0;
-};
-
-Doubtful count_doubtful(const Report& report, const std::optional<Value>& key) {
-  Doubtful counts;
-  for (const Operation& operation : report.operations) {
-    if (operation.outcome == Outcome::ok || (key && operation.key != key)) continue;
-    if (only_reads(operation)) continue;  // whether it happened makes no difference
-    ++(operation.outcome == Outcome::fail ? counts.failed : counts.unknown);
-  }
-  return counts;
-}
-
-std::string about_failures(const Doubtful& counts, const std::string& where) {
-  if (counts.failed == 0) return fmt::format("no, nothing{} was reported as failed.", where);
-  return fmt::format(
-      "{}{} reported as failed. If any of these took effect anyway, the client misreported it.",
-      counted(counts.failed, "change"), where + (counts.failed == 1 ? " was" : " were"));
-}
-
-Value doubts_value(const std::vector<FalseAlarm>& doubts) {
+Value false_alarms_value(const std::vector<FalseAlarm>& alarms) {
   Value::List texts;
-  for (const FalseAlarm& doubt : doubts) texts.emplace_back(doubt.text());
+  for (const FalseAlarm& false_alarm : alarms) texts.emplace_back(false_alarm.text());
   return texts;
 }
 
@@ -444,85 +426,6 @@ Value faults_value(const Chapter& chapter) {
   return Value(std::move(list));
 }
 
-constexpr std::size_t max_faults = 8;
-
-// Wraps a list item, with `mark` before its first line and a hanging indent.
-std::string item(const std::string& mark, std::string_view text) {
-  return mark + wrapped(text, std::string(mark.size(), ' ')).substr(mark.size());
-}
-
-std::string items(const std::vector<Sentence>& sentences, const std::string& mark) {
-  std::string text;
-  for (const Sentence& sentence : sentences) text += item(mark, sentence.text);
-  return text;
-}
-
-// Renders the steps: as bulleted reasons without a headline, and otherwise as a narrative, which is
-// numbered if a drawing refers to it.
-std::string steps_of(const Chapter& chapter) {
-  std::string excerpt;
-  for (const std::string& line : chapter.excerpt) excerpt += "    " + line + "\n";
-  if (chapter.headline.empty()) return items(chapter.steps, "  - ") + excerpt;
-  std::string text = chapter.headline + "\n\n" + excerpt + (excerpt.empty() ? "" : "\n");
-  for (std::size_t i = 0; i < chapter.steps.size(); ++i) {
-    text += item(chapter.ties.empty() ? "  " : fmt::format("  {}. ", i + 1), chapter.steps[i].text);
-  }
-  return text;
-}
-
-std::string active_faults_of(const Chapter& chapter) {
-  if (!chapter.in_force) return "";
-  const ActiveFaults& faults = *chapter.in_force;
-  if (faults.empty()) return "\nNo fault was active at that time.\n";
-  std::string text =
-      chapter.are_faults_earlier ? "\nFaults before that\n" : "\nActive faults at that time\n";
-  const std::size_t count = std::min(faults.size(), max_faults);
-  for (const ActiveFault& fault : std::span(faults).first(count)) {
-    text += "  " + wrapped(fault.words, "     ").substr(5);
-    if (!fault.remark.empty()) text += wrapped(fault.remark, "     ");
-  }
-  if (count < faults.size()) text += fmt::format("  ... and {} more\n", faults.size() - count);
-  return text;
-}
-
-std::string proof_of(const Chapter& chapter) {
-  std::string text;
-  if (!chapter.operations.empty()) {
-    text = "\nThe operations that prove it\n" + table_of(chapter.operations, chapter.numbered);
-  } else if (!chapter.certain.empty()) {
-    text = "\n";
-  }
-  return text + items(chapter.certain, "  ");
-}
-
-std::string exhibit_words(const Exhibit& exhibit, std::string_view numbered) {
-  std::string text = "\n" + wrapped(exhibit.title, "") + table_of(exhibit.operations, numbered);
-  if (!exhibit.sentence.empty()) text += wrapped(exhibit.sentence, "  ");
-  text += items(exhibit.items, exhibit.sentence.empty() ? "  " : "    ");
-  return exhibit.drawing.empty() ? text : text + "\n" + exhibit.drawing;
-}
-
-std::string chapter_words(const Report& report, const Chapter& chapter) {
-  std::string text =
-      fmt::format("{}: {}\n", verdict_word(chapter.validity), check_title(chapter.checker)) +
-      steps_of(chapter) + active_faults_of(chapter) + proof_of(chapter) +
-      sent_requests_text(report, chapter);
-  for (const Exhibit& exhibit : chapter.exhibits) text += exhibit_words(exhibit, chapter.numbered);
-  if (chapter.helps.empty()) return text;
-  return text + "\nWhat to try\n" + items(chapter.helps, "  ");
-}
-
-std::string epilogue(const RunRecord& record) {
-  std::string text;
-  for (const std::string& sentence : record.decided_by) text += wrapped(sentence, "");
-  for (const std::string& hint : record.hints) text += wrapped(hint, "");
-  if (!record.plan.bugs.empty()) {
-    text += wrapped(fmt::format("Bugs planted in this run: {}.", listed(record.plan.bugs)), "");
-  }
-  if (!record.repeat_with.empty()) text += "Reproduce with: " + record.repeat_with + "\n";
-  return text.empty() ? text : "\n" + text;
-}
-
 }  // namespace
 
 bool has_better_cause(const RunRecord& record) {
@@ -534,11 +437,12 @@ Story tell(const Report& report) {
   for (const Verdict& verdict : report.verdicts) {
     if (verdict.validity != Validity::valid) verdicts.push_back(&verdict);
   }
-  std::ranges::stable_sort(verdicts, {}, [](const Verdict* verdict) { return rank_of(*verdict); });
+  std::ranges::stable_sort(verdicts, {},
+                           [](const Verdict* verdict) { return chapter_rank(*verdict); });
   Story story;
-  for (const Verdict* verdict : verdicts) story.chapters.push_back(chapter_of(report, *verdict));
+  for (const Verdict* verdict : verdicts) story.chapters.push_back(build_chapter(report, *verdict));
   lead_with_earlier_rule(report, story.chapters);
-  story.lead = lead_of(report, story.chapters);
+  story.lead = summary_sentence(report, story.chapters);
   if (report.validity != Validity::invalid) story.caveat = dominant_failure(report.operations);
   return story;
 }
@@ -587,84 +491,6 @@ Exhibit drawn(std::string drawing, std::string sentence) {
           std::move(drawing)};
 }
 
-ClientCauses causes_of(Shape shape) {
-  switch (shape) {
-    case Shape::phantom_value:
-    case Shape::future_value:
-      return {false, false};
-    case Shape::failed_write:
-      return {true, true};  // the first try may have worked, and the retry failed
-    case Shape::stale_read:
-    case Shape::value_went_back:
-    case Shape::lost_write:
-    case Shape::double_cas:
-      return {false, true};  // a write that is applied again brings an old value back
-    default:
-      return {};
-  }
-}
-
-ClientCauses causes_of(const Verdict& verdict) {
-  if (const auto* const causal = std::get_if<NotCausal>(&verdict.evidence)) {
-    return {causal->pattern == "AbortedRead", causal->pattern != "ThinAirRead"};
-  }
-  const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
-  if (broken == nullptr || broken->findings.empty()) return {};
-  const std::string& property = broken->findings.front().property;
-  const std::string& check = verdict.checker;
-  // No request, repeated or misreported, makes two IDs equal or two replicas differ for good.
-  if (check == "unique-ids" || property == "disagreement" || property.ends_with("fork")) {
-    return {false, false};
-  }
-  // An element can be taken by a dequeue or a deletion, but not from a set that only grows.
-  const bool only_grows =
-      check.starts_with("set") || check == "delivery" || check == "exactly-once";
-  const bool is_missing =
-      property == "lost" || property == "stale" || property == "stalled" || property == "late";
-  if (only_grows && is_missing) return {false, false};
-  if (check == "durability" && property == "lost") return {true, false};  // a failed deletion
-  if (property == "unexpected") return {true, false};
-  if (property == "lost write" || property == "came back" || property == "stale") {
-    return {false, true};
-  }
-  return {};
-}
-
-std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key,
-                                     ClientCauses causes) {
-  const std::string where = key ? " on key " + value_words(*key) : "";
-  const Doubtful counts = count_doubtful(report, key);
-  std::vector<FalseAlarm> doubts;
-  if (causes.misreported_failure) {
-    doubts.push_back({"Wrong error codes", about_failures(counts, where)});
-  }
-  if (counts.unknown > 0) {
-    doubts.push_back({"Timeouts", fmt::format("no, {}{} with an unknown outcome may take effect at "
-                                              "any time or never, and the check allows for that.",
-                                              counted(counts.unknown, "change"), where)});
-  }
-  if (report.record == nullptr) {
-    doubts.push_back({"Order",
-                      "the events in the file must be in their true order. If several recordings "
-                      "were merged, their clocks must have been in sync."});
-  } else {
-    doubts.push_back(
-        {"Clocks",
-         "no, one recorder saw all events, so the check does not rely on the nodes' clocks."});
-  }
-  // faultrig's own clients, those of a simulation and of a bundled system, never retry.
-  const RunRecord* const record = report.record;
-  const bool has_own_clients =
-      record == nullptr || (!record->simulation && (record->plan.has_own_manifest() ||
-                                                    record->plan.client_options.has("command")));
-  if (causes.retry && has_own_clients) {
-    doubts.push_back({"Client retries",
-                      "a client library that retries requests automatically can cause the same "
-                      "result. Check its settings."});
-  }
-  return doubts;
-}
-
 Value to_value(const Story& story) {
   Value::List chapters;
   for (const Chapter& chapter : story.chapters) {
@@ -674,33 +500,10 @@ Value to_value(const Story& story) {
                                    {"steps", sentences_value(chapter.steps)},
                                    {"certain", sentences_value(chapter.certain)},
                                    {"in_force", faults_value(chapter)},
-                                   {"doubts", doubts_value(chapter.doubts)},
+                                   {"doubts", false_alarms_value(chapter.doubts)},
                                    {"helps", sentences_value(chapter.helps)}}));
   }
   return Value(std::move(chapters));
-}
-
-std::string story(const Report& report) { return story(report, tell(report)); }
-
-std::string story(const Report& report, const Story& told) {
-  std::string text;
-  for (const Chapter& chapter : told.chapters) {
-    text += (text.empty() ? "" : "\n") + chapter_words(report, chapter);
-  }
-  if (report.validity == Validity::valid) {
-    const std::string unanswered = unanswered_in_peace(report);
-    text = "VALID: " + clean_words(report) + "\n";
-    if (!unanswered.empty()) text += wrapped(unanswered + ".", "");
-  }
-  if (!told.caveat.empty()) text += wrapped(told.caveat, "");
-  if (report.record != nullptr && report.validity != Validity::valid) {
-    if (!has_better_cause(*report.record) && !told.chapters.empty() &&
-        !told.chapters.front().pitfall.empty()) {
-      text += "\nLikely cause\n" + wrapped(told.chapters.front().pitfall, "  ");
-    }
-    text += epilogue(*report.record);
-  }
-  return visible(text);  // escapes untrusted text from any source
 }
 
 }  // namespace faultrig

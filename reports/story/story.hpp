@@ -90,7 +90,7 @@ Story tell(const Report& report);
 // These render the explanation as plain text of at most 98 columns, except for drawings. A valid
 // run takes one line.
 std::string story(const Report& report);
-std::string story(const Report& report, const Story& told);
+std::string story(const Report& report, const Story& explanation);
 // Returns the verdict in one sentence (Story::lead).
 std::string lead(const Report& report);
 
