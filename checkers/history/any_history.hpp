@@ -61,7 +61,7 @@ struct ReadOptions {
   // The model that the user chose, for a text that names none. It affects how some operation names
   // are interpreted.
   std::string model = {};
-  // the limit on the decoded text
+  // The limit on the decoded text.
   std::size_t most_bytes = std::numeric_limits<std::size_t>::max();
   // Reads etcd's requests as gets, puts and deletes of single keys. Naming a model implies it.
   bool splits_etcd_requests = false;
