@@ -204,6 +204,10 @@ class RegisterAnomalyFinder {
     }
     for (const Operation& operation : evidence.core) core_.push_back(&operation);
     if (all_.empty()) all_ = core_;
+    // A mismatch writes nothing, and does not show which value it found.
+    const auto is_mismatch = [](const Operation* operation) { return is_cas_mismatch(*operation); };
+    std::erase_if(all_, is_mismatch);
+    std::erase_if(core_, is_mismatch);
     std::sort(core_.begin(), core_.end(),
               [](const Operation* a, const Operation* b) { return a->invoked_at < b->invoked_at; });
   }

@@ -166,6 +166,11 @@ std::string later_words(const Operation& before, const Operation& after) {
   return is_shown ? seconds_between(ended_at(before), after.invoke_time) + " later" : "after that";
 }
 
+bool is_cas_mismatch(const Operation& operation) {
+  return operation.f == "cas" && operation.outcome == Outcome::ok &&
+         operation.output == Value(false);
+}
+
 Sentence fate_of(const Operation& operation) {
   const std::vector<std::int64_t> itself = {operation.invoked_at};
   const bool is_done = operation.outcome == Outcome::ok;
@@ -189,7 +194,9 @@ Sentence fate_of(const Operation& operation) {
   const std::string time =
       has_times(operation) ? " at " + seconds(ended_at(operation)) : std::string();
   return {fmt::format("{} was {}{}{} ({}, {}){}.", what,
-                      is_done ? "acknowledged" : "reported as failed",
+                      is_cas_mismatch(operation) ? "declined"
+                      : is_done                  ? "acknowledged"
+                                                 : "reported as failed",
                       node.empty() ? "" : " by " + node, time, process, completion_place(operation),
                       is_done ? "" : error),
           itself};

@@ -29,6 +29,8 @@ struct Sentence {
 };
 
 bool only_reads(const Operation& operation);
+// Returns whether this is a cas that completed with `false`, and so changed nothing.
+bool is_cas_mismatch(const Operation& operation);
 
 // Describes an operation briefly, without its key: "write 41", "read -> 38". Long values are
 // shortened.

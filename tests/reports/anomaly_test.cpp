@@ -69,6 +69,16 @@ p2                           |-read 1-|
   EXPECT_EQ(anomaly.shape, Shape::stale_read) << told(anomaly);
 }
 
+TEST(Anomaly, ACasMismatchIsNotAWrite) {
+  const Anomaly anomaly = recognised(R"(
+p0  |-write 1-|
+p1             |-cas 5->2 => false-|
+p2                                   |-read 2-|
+)");
+  EXPECT_EQ(anomaly.shape, Shape::phantom_value) << told(anomaly);
+  EXPECT_NE(told(anomaly).find("No client ever wrote 2"), std::string::npos) << told(anomaly);
+}
+
 TEST(Anomaly, PhantomValue) {
   const Anomaly anomaly = recognised(R"(
 p0  |-write 1-|
