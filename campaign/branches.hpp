@@ -1,4 +1,14 @@
-// Branches of a run: what else could have happened, and the changed plans that find out.
+// Derives new runs from an earlier one, and uses them to explain a failure: which faults it needed,
+// and from which moment it was all but inevitable.
+//
+// Idea: continue the run from one moment many times, each time with a different seed. If all these
+// branches fail without any further fault, the failure was already inevitable then. A binary search
+// over time finds the earliest such moment. A fault was decisive if the branches from its start
+// fail with it and do not fail without it. Source: Antithesis' multiverse debugging.
+//
+// Cost: about 35 branches if one fault decides the outcome at once, plus six for each unnecessary
+// fault before it. If the probability of failure rises gradually, up to ten branches for each of
+// about ten moments.
 #pragma once
 
 #include <cstdint>
@@ -14,29 +24,18 @@
 
 namespace faultrig {
 
-// Explores the branches of a failed run: the faults without which it does not fail, and the moment
-// from which the failure was very likely.
-//
-// Idea: a run goes on from a moment many times, each time with other chance. Where all of these
-// futures fail although nothing further strikes, it was too late by then. Halving the time between
-// a moment that leaves a way out and one that does not finds the border. A fault decided it when
-// the futures from its start fail with it and do not fail without it. Source: the idea of branching
-// from moments is that of Antithesis' multiverse debugging.
-//
-// Cost: where one fault decides at once, some thirty-five futures, and six for each needless fault
-// before it. A border that is a matter of chance takes up to ten for each of about ten moments.
-
-// A run up to `at`, and from there on with the chance of another seed. What strikes is in `faults`,
-// steps of a script over the whole run; until `at` it is what had struck.
+// A run that equals the original up to `at`, and then makes its random choices with `seed`.
+// `faults` is the nemesis script of the whole run; up to `at` it has the original's faults.
 struct RunBranch {
   Time at{};
   std::uint64_t seed = 1;
   std::vector<Options> faults;
 };
-// Whether it fails as the run did; nothing when it was broken off. Called on several threads.
+// Runs a branch and returns whether it fails like the original, or nothing if it was cancelled. It
+// is called from several threads.
 using TryBranch = std::function<std::optional<bool>(const RunBranch&)>;
 
-// How many of so many futures failed.
+// The result of a set of branches: `failed` out of `of` failed.
 struct Share {
   int failed = 0;
   int of = 0;
@@ -45,60 +44,63 @@ struct Share {
 std::string to_string(const Share& share);  // "3 of 10"
 
 struct BranchOptions {
-  int count = 10;        // of each share
-  unsigned threads = 2;  // futures at a time
-  Time precision = std::chrono::milliseconds(10);
+  int count = 10;                                  // branches to run for each `Share`
+  unsigned threads = 2;                            // branches that run in parallel
+  Time precision = std::chrono::milliseconds(10);  // at which the binary search stops
   Cancellation cancellation;
-  std::function<void(int)> progress;  // told how many futures there were so far; may be empty
+  std::function<void(int)> progress;  // receives the number of branches run so far; may be empty
 };
 
-// A run as far as this looks at it.
+// What the analysis needs to know about the original run.
 struct PastRun {
-  Time begun{};                     // clients were served from then on
-  Time ended{};                     // nothing that decides it comes later
+  Time begun{};                     // when the workload started
+  Time ended{};                     // the last moment at which a branch can start
   std::vector<FaultRecord> faults;  // in the order of their starts
-  std::vector<Options> steps;       // the same as a script
+  std::vector<Options> steps;       // the same faults as steps of a nemesis script
 };
 
+// A fault that the failure depended on.
 struct DecidingFault {
-  std::size_t place = 0;  // in PastRun::faults
-  Share without, with;
+  std::size_t place = 0;  // its index in PastRun::faults
+  Share without, with;    // how many branches failed without it and with it
 };
 struct TurningPoint {
-  Time too_late{};  // from then on all futures fail
-  Time before{};    // the last moment known to leave a way out; the same where there was none
-  Share at_end, at_before;            // from too_late, or the end where it never was; from `before`
-  std::vector<DecidingFault> faults;  // of those before, in their order
-  int futures = 0;                    // tried
-  bool was_stopped = false;           // before all was known
+  Time too_late{};  // all branches from this moment on fail
+  // The last moment from which some branch did not fail; equals `too_late` if there is none.
+  Time before{};
+  // The results of the branches from `too_late` (or from the end of the run, if the failure never
+  // became inevitable) and of those from `before`.
+  Share at_end, at_before;
+  std::vector<DecidingFault> faults;  // the decisive faults before that moment, in order
+  int futures = 0;                    // the number of branches that were run
+  bool was_stopped = false;           // the analysis was cancelled and is incomplete
 };
-// The moment and the faults that decided a failed run. Where not even its end fails again in all
-// futures, `at_end` says so and nothing else is known.
+// Finds the moment and the faults that made a run fail. If not even the branches from its end all
+// fail, only `at_end` is meaningful.
 TurningPoint turning_point(const PastRun& run, const TryBranch& try_branch,
                            const BranchOptions& options);
 
-// The same in sentences, for the story: first the faults, then the moment, if the share of failures
-// jumps there by more than chance explains. `failure`: "linearizable".
+// Describes a turning point for the report: first the faults, then the moment, if the failure rate
+// rises significantly there. `failure` names what failed, such as "linearizable".
 std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run,
                                    const std::string& failure);
 
-// Runs that are made from an earlier run: its plan with other faults, from a moment of its past.
-
-// The plan under a name that ends in `label`, and without its expectation.
+// Returns the plan with a name that ends in `label`, and without its expected verdict.
 RunPlan derived_plan(RunPlan plan, const std::string& label);
 
-// Whether a check of the plan may have a deadline. Those hold only for the plan's own load, network
-// and speed.
+// Returns whether a check of the plan may have a deadline. Deadlines apply only under the plan's
+// own load, network and clock speed.
 bool may_check_by_time(const RunPlan& plan, const TargetManifest& manifest);
 
-// The past of `run`, ending early enough to prevent a fault that was injected `at`.
+// Returns the prefix of `run` that another run can share. It ends early enough to leave out a fault
+// that was injected at time `at`.
 SharedPast past_before(Time at, const Trial& run);
-// The last moment from which the run can go on differently.
+// Returns the last moment at which a branch of the run can start.
 Time last_branch_point(const RunRecord& record, const RunPlan& plan);
 
-// The run as `faultrig branch` looks at it. Requires that its main phase has ended.
+// Extracts the input of `turning_point` from a run. Requires that its main phase has ended.
 PastRun past_of(const Runner& runner, const Trial& run);
-// The request for a branch of `run`.
+// Returns the request with which `runner` runs this branch of `run`.
 RunRequest branch_request(const Runner& runner, const Trial& run, const RunBranch& future);
 
 }  // namespace faultrig

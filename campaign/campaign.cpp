@@ -17,18 +17,19 @@ namespace {
 struct FinishedRun {
   RunRole role = RunRole::probe;
   RunResult result;
-  std::string stored_in;                   // empty unless it is stored and reported
-  std::optional<Trial> failure = {};       // only while it may be the first
-  std::vector<FinishedRun> controls = {};  // those that are invalid
+  std::string folder;                 // its folder; empty unless it has been stored and reported
+  std::optional<Trial> failure = {};  // kept only if it may become the first failure
+  std::vector<FinishedRun> controls = {};  // its invalid control runs
 };
 
-void add_checks(const RunResult& result, std::vector<Verdict>& checks) {
+// Keeps the worst verdict of each checker in `checks`.
+void keep_worst_verdicts(const RunResult& result, std::vector<Verdict>& checks) {
   for (const Verdict& verdict : result.verdicts) {
-    const auto known = std::ranges::find(checks, verdict.checker, &Verdict::checker);
-    if (known == checks.end()) {
+    const auto worst = std::ranges::find(checks, verdict.checker, &Verdict::checker);
+    if (worst == checks.end()) {
       checks.push_back(verdict);
-    } else if (known->validity < verdict.validity) {
-      *known = verdict;
+    } else if (worst->validity < verdict.validity) {
+      *worst = verdict;
     }
   }
 }
@@ -51,7 +52,7 @@ void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally&
   if (!counts_in_tally(run, tally)) return;
   const RunResult& result = run.result;
   const bool is_unknown = result.validity == Validity::unknown;
-  const bool is_stored = !run.stored_in.empty();
+  const bool is_stored = !run.folder.empty();
   if (result.validity == Validity::invalid) {
     ++tally.invalid;
     ++tally.anomalies[result.findings.empty() ? "anomaly" : result.findings.front().name()];
@@ -66,12 +67,12 @@ void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally&
   const bool is_suspicious = is_unknown && !traits_of(plan.backend).is_deterministic &&
                              suspicion_in(result.verdicts) != nullptr;
   if (is_stored) {
-    const bool is_excused =
+    const bool is_tolerated =
         run.role == RunRole::variant && !is_suspicious && result.exit_code == ExitCode::unknown;
-    tally.stored_codes.push_back(is_excused ? ExitCode::valid : result.exit_code);
+    tally.stored_codes.push_back(is_tolerated ? ExitCode::valid : result.exit_code);
     tally.last_stored_code = result.exit_code;
   }
-  if (is_stored && is_unknown) tally.unknown_folders.push_back(run.stored_in);
+  if (is_stored && is_unknown) tally.unknown_folders.push_back(run.folder);
   if (run.role != RunRole::sample) {
     ++tally.variants;
     if (is_unknown) ++tally.unknown_variants;
@@ -85,7 +86,7 @@ void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally&
   if (tally.rules.is_random_sample && !is_stored && showed_too_little(result.verdicts)) {
     tally.weak_seeds.push_back(seed);
   } else {
-    add_checks(result, tally.checks);
+    keep_worst_verdicts(result, tally.checks);
   }
 }
 
@@ -101,7 +102,7 @@ class CampaignLoop {
         tally_{strategy.rules()} {}
 
   Tally run() {
-    while (!is_over_ && !is_cancelled_ && !error_) guarded([this] { run_batch(); });
+    while (!is_over_ && !is_cancelled_ && !error_) catch_errors([this] { run_batch(); });
     if (error_ && tally_.invalid == 0) std::rethrow_exception(error_);
     tally_.error = error_;
     tally_.was_cancelled = is_cancelled_;
@@ -112,7 +113,7 @@ class CampaignLoop {
 
  private:
   // After an error in run `index`, no later run starts, and those under way are cut short.
-  void guarded(const std::function<void()>& step, std::size_t index = 0) {
+  void catch_errors(const std::function<void()>& step, std::size_t index = 0) {
     try {
       step();
     } catch (...) {
@@ -132,9 +133,9 @@ class CampaignLoop {
     end_ = batch_.size();
     const std::size_t threads = std::min<std::size_t>(options_.threads, batch_.size());
     parallel_for(batch_.size(), static_cast<unsigned>(threads),
-                 [this](std::size_t index) { guarded([&] { run_one(index); }, index); });
+                 [this](std::size_t index) { catch_errors([&] { run_one(index); }, index); });
     // Finished runs may still wait behind one that was cut short or has thrown.
-    while (!finished_.empty()) guarded([this] { count_next(); });
+    while (!finished_.empty()) catch_errors([this] { count_next(); });
   }
 
   void run_one(std::size_t index) {
@@ -145,11 +146,11 @@ class CampaignLoop {
     // A stored run reports its own interruption, and then counts like any other.
     std::optional<Trial> trial;
     std::vector<Trial> controls;
-    const auto review = [&](Trial& made) {
+    const auto review = [&](Trial& finished) {
       if (options_.makes_controls) {
-        controls = controls_.review(made);
+        controls = controls_.review(finished);
       } else {
-        note_pending_controls(made);
+        note_pending_controls(finished);
       }
     };
     if (request.is_stored || !cancellation.is_requested()) {
@@ -161,7 +162,7 @@ class CampaignLoop {
     const bool is_cut_short = !trial || (trial->was_cancelled && !request.is_stored);
     if (is_cut_short && index < end_ && !(trial && trial->had_known_symptom)) is_cancelled_ = true;
     if (!trial) return;
-    // The limits of figures hold for all runs together.
+    // Limits on metrics apply to all runs together; end_campaign checks them.
     if (!request.is_stored) trial->result.ignore(limits_verdict);
     if (is_cut_short) ignore_goals(trial->result);
     const bool has_finding = trial->result.validity == Validity::invalid;
@@ -174,14 +175,15 @@ class CampaignLoop {
     record(index, std::move(*trial), std::move(controls));
   }
 
+  // Lets the strategy classify a finished run, and queues the run for counting.
   // The run is counted even if the strategy throws.
   void record(std::size_t index, Trial trial, std::vector<Trial> controls) {
     // A run that the strategy chooses because of this one must not be counted before it.
-    std::unique_lock turn(live_record_mutex_, std::defer_lock);
-    if (!keeps_order_) turn.lock();
+    std::unique_lock order_lock(live_record_mutex_, std::defer_lock);
+    if (!keeps_order_) order_lock.lock();
     FinishedRun run{RunRole::probe, trial.result,
                     trial.request.is_stored ? trial.folder.string() : ""};
-    guarded(
+    catch_errors(
         [&] {
           run.role = strategy_.inspect(index, trial);
           for (const Trial& control : controls) strategy_.inspect_control(control);
@@ -192,6 +194,7 @@ class CampaignLoop {
     }
     if (run.role == RunRole::probe && !trial.unconfirmed.empty()) run.role = RunRole::variant;
     const bool is_invalid = run.result.validity == Validity::invalid;
+    // The strategy may correct a result, but cannot take back an invalid one.
     if (is_invalid) {
       trial.result = run.result;
     } else {
@@ -205,10 +208,10 @@ class CampaignLoop {
 
     const std::lock_guard lock(mutex_);
     if (is_invalid && run.role != RunRole::abandoned) {
-      const bool is_awaited = !keeps_order_ && run.role == RunRole::sample &&
-                              !tally_.met_expectation &&
-                              meets_expectation(runner_.experiment().plan, run.result);
-      if (is_awaited) tally_.first_failure.reset();
+      const bool is_first_expected = !keeps_order_ && run.role == RunRole::sample &&
+                                     !tally_.met_expectation &&
+                                     meets_expectation(runner_.experiment().plan, run.result);
+      if (is_first_expected) tally_.first_failure.reset();
       if (!tally_.first_failure) run.failure = std::move(trial);
       if (tally_.rules.stops_at_failure) end_ = std::min<std::size_t>(end_, index + 1);
     }
@@ -225,12 +228,14 @@ class CampaignLoop {
     }
   }
 
+  // Counts the finished run with the lowest index. The caller holds `mutex_`, or is the only
+  // thread.
   void count_next() {
     auto first = finished_.extract(finished_.begin());
     const std::size_t index = first.key();
     FinishedRun& run = first.mapped();
     next_ = index + 1;
-    // A deterministic run behind the end of the campaign must not make the tally depend on the
+    // A deterministic run after the end of the campaign must not make the tally depend on the
     // number of threads, so it counts only if it changes the verdict.
     if (is_over_ && keeps_order_ && run.role != RunRole::abandoned) run.role = RunRole::repeat;
     const RunPlan& plan = runner_.experiment().plan;
@@ -246,7 +251,7 @@ class CampaignLoop {
   Runner& runner_;
   Strategy& strategy_;
   const CampaignOptions& options_;
-  bool keeps_order_;
+  bool keeps_order_;  // whether runs are counted in the order of their batch
   ControlRuns own_controls_;
   ControlRuns& controls_;
   std::vector<RunRequest> batch_;
@@ -294,11 +299,11 @@ void ignore_goals(RunResult& result) {
 Validity validity_of(const Tally& tally) {
   if (tally.invalid > 0) return Validity::invalid;
   const std::uint64_t weak = tally.weak_seeds.size();
-  const bool is_open = tally.valid == 0 || !tally.doubt.empty() || !tally.unconfirmed.empty() ||
-                       tally.suspicious_variants > 0 ||
-                       tally.unknown - tally.unknown_variants > weak ||
-                       !are_few(weak, tally.runs() - tally.variants);
-  return is_open ? Validity::unknown : Validity::valid;
+  const bool is_inconclusive = tally.valid == 0 || !tally.doubt.empty() ||
+                               !tally.unconfirmed.empty() || tally.suspicious_variants > 0 ||
+                               tally.unknown - tally.unknown_variants > weak ||
+                               !are_few(weak, tally.runs() - tally.variants);
+  return is_inconclusive ? Validity::unknown : Validity::valid;
 }
 
 Tally run_campaign(Runner& runner, Strategy& strategy, const CampaignOptions& options) {

@@ -27,11 +27,12 @@ enum class ControlKind { without_instruments, without_faults, without_delays };
 
 namespace {
 
-// How many runs of each control are made at most.
+// The maximum number of runs of each kind of control.
 constexpr int runs_without_faults = 2;
 constexpr int majority_without_delays = 2;  // of three
 constexpr int plain_runs_if_faults_are_not_needed = 2;
-// A bug that ignores the instruments escapes these, yet recurs with them, at most one time in 19.
+// A bug that is independent of the instruments recurs with them, yet in none of these runs, at most
+// one time in 19.
 constexpr int plain_runs_if_faults_are_needed = 4;
 // A finding that stays unconfirmed gets another run without instruments when it is seen again.
 constexpr int max_reviews = 3;
@@ -39,7 +40,8 @@ constexpr int max_reviews = 3;
 constexpr std::uint64_t min_unknown_outcomes = 3;
 constexpr std::chrono::milliseconds max_length_without_faults = std::chrono::seconds(8);
 
-// A history does not show which of these took effect, so each can make up for a lost update.
+// Counts the indeterminate updates that have no unique value. A history does not show which of them
+// took effect, so each can mask a lost update.
 std::uint64_t unknown_anonymous_updates(const RunResult& result) {
   const char* const kind = result.workload == "counter" ? "add"
                            : result.workload == "bank"  ? "transfer"
@@ -49,6 +51,7 @@ std::uint64_t unknown_anonymous_updates(const RunResult& result) {
   return counts == result.operations.end() ? 0 : counts->second.info;
 }
 
+// Returns the form of a finding by which it is recognized in other runs.
 Finding identity_of(const Finding& finding) { return failure_of({&finding, 1}).value_or(finding); }
 
 std::string describe_instruments(Instruments instruments) {
@@ -62,7 +65,7 @@ bool is_provisional(const Finding& finding, const RunPlan& plan) {
          !confirms_liveness(plan);
 }
 
-bool ran_to_its_end(const Trial& trial) {
+bool ran_to_completion(const Trial& trial) {
   return !trial.was_cancelled && trial.result.environment_error.empty() &&
          !trial.result.operations.empty();
 }
@@ -81,6 +84,7 @@ void remove_stalls(RunPlan& plan, const RunRecord& record) {
   plan.nemesis_options.set("scripted", true);
 }
 
+// Returns the plan that repeats the run under the conditions of this control.
 RunPlan control_plan(const Trial& trial, ControlKind control) {
   const RunRecord& record = trial.run.record;
   const Instruments instruments = instruments_of(record.plan);
@@ -95,13 +99,13 @@ RunPlan control_plan(const Trial& trial, ControlKind control) {
   if (control == ControlKind::without_instruments) {
     if (instruments.fast_clocks) own_backend_options(plan).set("speed", 1);
   } else if (instruments.stalls) {
-    plan.faults = {"stall"};  // beside a script, this traps the calls and never delays them
+    plan.faults = {"stall"};  // with a script, this traps system calls but never delays them
   }
   return plan;
 }
 
-// The first has no faults. The second has only the lost replies that the run had, which make a
-// service repeat an update, but leave few outcomes unknown.
+// Returns one or two short plans. The first has no faults. The second has only lost replies, if the
+// run had them: they make a service repeat an update, but leave few outcomes unknown.
 std::vector<RunPlan> plans_with_few_unknown_outcomes(const Trial& trial) {
   RunPlan plan = control_plan(trial, ControlKind::without_instruments);
   remove_stalls(plan, trial.run.record);
@@ -123,9 +127,9 @@ std::vector<RunPlan> plans_with_few_unknown_outcomes(const Trial& trial) {
   return plans;
 }
 
-// The checks that have a reason and none of the confirmed findings become unknown.
-void doubt_checks(std::vector<Verdict>& verdicts, const std::vector<Finding>& confirmed,
-                  const std::map<std::string, std::string>& reasons_by_check) {
+// Downgrades each check in `reasons_by_check` to unknown, unless it has a confirmed finding.
+void downgrade_checks(std::vector<Verdict>& verdicts, const std::vector<Finding>& confirmed,
+                      const std::map<std::string, std::string>& reasons_by_check) {
   for (Verdict& verdict : verdicts) {
     const auto reason = reasons_by_check.find(verdict.checker);
     if (reason == reasons_by_check.end() ||
@@ -139,13 +143,13 @@ void doubt_checks(std::vector<Verdict>& verdicts, const std::vector<Finding>& co
   }
 }
 
-void become_unknown(Trial& trial) {
+void mark_run_unknown(Trial& trial) {
   trial.result.validity = trial.run.judgement.validity = Validity::unknown;
   trial.result.exit_code = exit_code_of(Validity::unknown, trial.run.record);
 }
 
-// Throws what the runner throws. The purpose completes "a control run ...", and is empty if the
-// run has no finding.
+// Makes one control run, and throws what the runner throws. `purpose` completes "a control run
+// ...", and is empty if the original run has no finding.
 Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_view purpose,
                   const Cancellation& cancellation) {
   const bool is_stored = trial.request.is_stored;
@@ -182,8 +186,8 @@ struct ControlRuns::Case {
   Finding finding;
   bool was_suspected = false;  // the same instruments explained it in an earlier review
   bool is_confirmed = false;
-  bool is_complete = true;  // all the control runs that it needed came to their end
-  std::string reason = {};  // for the decision
+  bool is_complete = true;  // all the control runs that it needed were completed
+  std::string reason = {};  // why it is confirmed or unconfirmed
 };
 
 // The control runs of one run. Its findings share them, and each is made when it is first needed.
@@ -194,38 +198,40 @@ class ControlRuns::Examination {
         trial_(trial),
         instruments_(describe_instruments(instruments_of(trial.run.record.plan))) {}
 
-  void decide(Case& one) {
-    if (recurs_without_instruments(one, 1) || one.was_suspected) return;
+  // Confirms the finding or leaves it unconfirmed, by the rules in controls.hpp.
+  void decide(Case& subject) {
+    if (recurs_without_instruments(subject, 1) || subject.was_suspected) return;
     const std::vector<FaultRecord>& faults = trial_.run.record.faults;
     const auto is_stall = [](const FaultRecord& fault) { return fault.kind == "stall"; };
     std::string suspicion;
     int plain_runs = plain_runs_if_faults_are_not_needed;
     if (faults.empty()) {
       suspicion = fmt::format("it appeared with {} and no faults", instruments_);
-    } else if (fails_without_faults(one)) {
+    } else if (fails_without_faults(subject)) {
       suspicion = fmt::format("the system also failed with {} and no faults", instruments_);
-    } else if (!std::ranges::all_of(faults, is_stall) && mostly_recurs_without_delays(one)) {
+    } else if (!std::ranges::all_of(faults, is_stall) && mostly_recurs_without_delays(subject)) {
       suspicion = fmt::format("it recurred with {}", instruments_);
       plain_runs = plain_runs_if_faults_are_needed;
     }
-    if (suspicion.empty() && one.is_complete) {
-      one.is_confirmed = true;
+    if (suspicion.empty() && subject.is_complete) {
+      subject.is_confirmed = true;
       const bool fails_anyway =
           std::ranges::any_of(runs_[ControlKind::without_faults],
                               [](const Trial& run) { return !run.result.findings.empty(); });
-      one.reason =
+      subject.reason =
           fmt::format("{}, and {} do not explain it",
                       fails_anyway ? "the system also fails without faults" : "it needs the faults",
                       instruments_);
       return;
     }
-    if (one.is_complete && recurs_without_instruments(one, plain_runs)) return;
-    one.reason = one.is_complete ? fmt::format("{}, but in none of {} without them", suspicion,
-                                               counted(plain_runs, "control run"))
-                                 : fmt::format(
-                                       "it appeared with {}, and its control runs could "
-                                       "not be completed{}",
-                                       instruments_, error_.empty() ? "" : ": " + error_);
+    if (subject.is_complete && recurs_without_instruments(subject, plain_runs)) return;
+    subject.reason = subject.is_complete
+                         ? fmt::format("{}, but in none of {} without them", suspicion,
+                                       counted(plain_runs, "control run"))
+                         : fmt::format(
+                               "it appeared with {}, and its control runs could "
+                               "not be completed{}",
+                               instruments_, error_.empty() ? "" : ": " + error_);
   }
 
   std::vector<Trial> take_runs() {
@@ -235,18 +241,19 @@ class ControlRuns::Examination {
   }
 
  private:
-  bool recurs_without_instruments(Case& one, int runs) {
-    for (int index = 0; index < runs && !one.is_confirmed; ++index) {
-      one.is_confirmed = shows(one, ControlKind::without_instruments, index);
+  bool recurs_without_instruments(Case& subject, int runs) {
+    for (int index = 0; index < runs && !subject.is_confirmed; ++index) {
+      subject.is_confirmed = shows(subject, ControlKind::without_instruments, index);
     }
-    if (one.is_confirmed) one.reason = "it recurred without " + instruments_;
-    return one.is_confirmed;
+    if (subject.is_confirmed) subject.reason = "it recurred without " + instruments_;
+    return subject.is_confirmed;
   }
 
-  // One disturbance may show as different findings, so any counts that is not known to be real.
-  bool fails_without_faults(Case& one) {
-    for (int index = 0; index < runs_without_faults && one.is_complete; ++index) {
-      if (shows(one, ControlKind::without_faults, index)) return true;
+  // An instrument may cause different findings in different runs, so any finding counts here unless
+  // it is known to be real.
+  bool fails_without_faults(Case& subject) {
+    for (int index = 0; index < runs_without_faults && subject.is_complete; ++index) {
+      if (shows(subject, ControlKind::without_faults, index)) return true;
       const std::vector<Finding>& others = run(ControlKind::without_faults, index).result.findings;
       if (!std::ranges::all_of(others, [&](const Finding& other) { return is_real(other); })) {
         return true;
@@ -255,10 +262,10 @@ class ControlRuns::Examination {
     return false;
   }
 
-  bool mostly_recurs_without_delays(Case& one) {
+  bool mostly_recurs_without_delays(Case& subject) {
     int hits = 0, misses = 0;
-    while (std::max(hits, misses) < majority_without_delays && one.is_complete) {
-      const bool is_hit = shows(one, ControlKind::without_delays, hits + misses);
+    while (std::max(hits, misses) < majority_without_delays && subject.is_complete) {
+      const bool is_hit = shows(subject, ControlKind::without_delays, hits + misses);
       ++(is_hit ? hits : misses);
     }
     return hits == majority_without_delays;
@@ -273,14 +280,15 @@ class ControlRuns::Examination {
            });
   }
 
-  bool shows(Case& one, ControlKind control, int index) {
-    const Trial& made = run(control, index);
-    if (shows_failure(made.result.findings, identity_of(one.finding))) return true;
-    if (!ran_to_its_end(made)) one.is_complete = false;
+  bool shows(Case& subject, ControlKind control, int index) {
+    const Trial& control_run = run(control, index);
+    if (shows_failure(control_run.result.findings, identity_of(subject.finding))) return true;
+    if (!ran_to_completion(control_run)) subject.is_complete = false;
     return false;
   }
 
-  // The reference holds until the next call.
+  // Returns run `index` of a control, and makes it if necessary. The next call invalidates the
+  // result.
   const Trial& run(ControlKind control, int index) {
     std::vector<Trial>& runs = runs_[control];
     while (std::ssize(runs) <= index) runs.push_back(make(control));
@@ -294,12 +302,12 @@ class ControlRuns::Examination {
         fmt::format("{} {}{}", control == ControlKind::without_instruments ? "without" : "with",
                     instruments_, control == ControlKind::without_faults ? " and no faults" : "");
     try {
-      Trial made = run_control(controls_.runner_, trial_, control_plan(trial_, control), purpose,
-                               controls_.cancellation_);
-      if (made.was_cancelled) ignore_goals(made.result);
-      if (!trial_.request.is_stored) made.result.ignore(limits_verdict);
-      if (!ran_to_its_end(made)) error_ = made.result.reason();
-      return made;
+      Trial control_run = run_control(controls_.runner_, trial_, control_plan(trial_, control),
+                                      purpose, controls_.cancellation_);
+      if (control_run.was_cancelled) ignore_goals(control_run.result);
+      if (!trial_.request.is_stored) control_run.result.ignore(limits_verdict);
+      if (!ran_to_completion(control_run)) error_ = control_run.result.reason();
+      return control_run;
     } catch (const std::exception& error) {
       error_ = error.what();
       return {.request = {}, .was_cancelled = true};
@@ -310,7 +318,7 @@ class ControlRuns::Examination {
   const Trial& trial_;
   std::string instruments_;
   std::map<ControlKind, std::vector<Trial>> runs_;
-  std::string error_;  // why the latest incomplete run is so
+  std::string error_;  // why the latest incomplete run did not finish
 };
 
 std::vector<Trial> ControlRuns::review(Trial& trial) {
@@ -327,7 +335,7 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
   }
   std::vector<Case> cases = claim_cases(trial);
   Examination examination(*this, trial);
-  for (Case& one : cases) examination.decide(one);
+  for (Case& subject : cases) examination.decide(subject);
   std::vector<Trial> runs = examination.take_runs();
   std::erase_if(runs, [](const Trial& run) { return !run.request.plan; });  // never started
   for (Trial& run : runs) review_missing_work(run);
@@ -353,7 +361,7 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
 std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
   const RunRecord& record = trial.run.record;
   const bool is_random = !is_scripted(record.plan) && record.plan.workload_script.empty();
-  if (!record.plan.has_own_manifest() || !ran_to_its_end(trial) || !record.interrupted.empty() ||
+  if (!record.plan.has_own_manifest() || !ran_to_completion(trial) || !record.interrupted.empty() ||
       !has_user_setup(record.plan, runner_.experiment().manifest)) {
     return {};
   }
@@ -373,7 +381,7 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
           fmt::format("a control run could not be made: {}", error.what()));
       return {};
     }
-    ignore_goals(runs.front().result);  // they are stated for the whole plan
+    ignore_goals(runs.front().result);  // goals apply to the full plan, not to this short run
     runs.front().result.ignore(limits_verdict);
     if (runs.front().result.validity == Validity::invalid || runs.front().was_cancelled) break;
   }
@@ -384,9 +392,9 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
       runs.front().run.record.faults.empty() ? "without faults" : "with only lost replies",
       shown(result.findings.front().name()), counted(unknown, "update"));
   const std::map<std::string, std::string> reasons = {{result.findings.front().check, reason}};
-  doubt_checks(trial.result.verdicts, {}, reasons);
-  doubt_checks(trial.run.judgement.verdicts, {}, reasons);
-  become_unknown(trial);
+  downgrade_checks(trial.result.verdicts, {}, reasons);
+  downgrade_checks(trial.run.judgement.verdicts, {}, reasons);
+  mark_run_unknown(trial);
   const std::lock_guard lock(mutex_);
   for (const Finding& finding : result.findings) confirm(finding);
   return runs;
@@ -394,8 +402,8 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
 
 void ControlRuns::review_missing_work(Trial& trial) {
   RunResult& result = trial.result;
-  const auto finding = std::ranges::find_if(result.findings, [&](const Finding& one) {
-    return is_about_missing_work(one, trial.run.record);
+  const auto finding = std::ranges::find_if(result.findings, [&](const Finding& candidate) {
+    return is_about_missing_work(candidate, trial.run.record);
   });
   if (finding == result.findings.end()) return;
   bool was_interrupted = false;
@@ -429,18 +437,19 @@ void ControlRuns::review_missing_work(Trial& trial) {
       return is_promise(other.check) || (other.check == explained.check && other.detail == "stale");
     });
   }
-  doubt_checks(result.verdicts, {}, reasons);
-  doubt_checks(trial.run.judgement.verdicts, {}, reasons);
-  if (result.findings.empty()) become_unknown(trial);
+  downgrade_checks(result.verdicts, {}, reasons);
+  downgrade_checks(trial.run.judgement.verdicts, {}, reasons);
+  if (result.findings.empty()) mark_run_unknown(trial);
 
   const std::lock_guard lock(mutex_);
-  UnconfirmedFinding& listed = explained_[explained.name()];
-  if (listed.runs++ > 0) return;
-  listed = {explained.name(), cause,
-            trial.request.is_stored ? trial.folder : runner_.keep(trial).folder, 1};
+  UnconfirmedFinding& entry = explained_[explained.name()];
+  if (entry.runs++ > 0) return;
+  entry = {explained.name(), cause,
+           trial.request.is_stored ? trial.folder : runner_.keep(trial).folder, 1};
 }
 
-// Waits while another thread reviews one of the findings, since its decision will serve.
+// Returns the run's findings that need a review, and marks them as under review. It first waits for
+// other threads that are reviewing any of them, so that their decisions can be reused.
 std::vector<ControlRuns::Case> ControlRuns::claim_cases(const Trial& trial) {
   const std::vector<Finding>& findings = trial.result.findings;
   const RunPlan& plan = trial.run.record.plan;
@@ -463,21 +472,22 @@ std::vector<ControlRuns::Case> ControlRuns::claim_cases(const Trial& trial) {
   return cases;
 }
 
+// Records the decisions and wakes the waiting threads. The caller holds `mutex_`.
 void ControlRuns::close_cases(const std::vector<Case>& cases, const std::vector<Trial>& runs,
                               Trial& trial) {
-  for (const Case& one : cases) {
-    const std::string name = identity_of(one.finding).name();
+  for (const Case& subject : cases) {
+    const std::string name = identity_of(subject.finding).name();
     under_review_.erase(name);
-    if (one.is_confirmed) {
-      confirm(one.finding);
-      trial.run.record.hints.push_back(
-          fmt::format("control runs confirmed `{}`: {}", shown(one.finding.name()), one.reason));
-    } else if (one.was_suspected && doubts_.contains(name)) {
+    if (subject.is_confirmed) {
+      confirm(subject.finding);
+      trial.run.record.hints.push_back(fmt::format("control runs confirmed `{}`: {}",
+                                                   shown(subject.finding.name()), subject.reason));
+    } else if (subject.was_suspected && doubts_.contains(name)) {
       ++doubts_.at(name).reviews;
-    } else if (!confirmed_.contains(name)) {  // as another thread's run may have done meanwhile
+    } else if (!confirmed_.contains(name)) {  // another thread may have confirmed it meanwhile
       Doubt& doubt = doubts_[name];
-      doubt.finding.reason = one.reason;
-      doubt.suspected = one.is_complete ? instruments_of(trial.run.record.plan) : Instruments();
+      doubt.finding.reason = subject.reason;
+      doubt.suspected = subject.is_complete ? instruments_of(trial.run.record.plan) : Instruments();
       doubt.reviews = 1;
     }
   }
@@ -494,6 +504,7 @@ void ControlRuns::confirm(const Finding& finding) {
   doubts_.erase(name);
 }
 
+// Moves the unconfirmed findings out of the run's result. The caller holds `mutex_`.
 void ControlRuns::set_aside_unconfirmed(Trial& trial) {
   RunResult& result = trial.result;
   std::map<std::string, std::string> reasons_by_check;
@@ -504,26 +515,26 @@ void ControlRuns::set_aside_unconfirmed(Trial& trial) {
       result.findings.push_back(std::move(finding));
       continue;
     }
-    UnconfirmedFinding& listed = doubts_[name].finding;
-    if (listed.reason.empty()) listed.reason = "it appeared only in a control run";
-    if (listed.runs++ == 0) {
-      listed.name = finding.name();
-      listed.folder = trial.request.is_stored ? trial.folder : runner_.keep(trial).folder;
+    UnconfirmedFinding& entry = doubts_[name].finding;
+    if (entry.reason.empty()) entry.reason = "it appeared only in a control run";
+    if (entry.runs++ == 0) {
+      entry.name = finding.name();
+      entry.folder = trial.request.is_stored ? trial.folder : runner_.keep(trial).folder;
     }
     const std::string reason = fmt::format("`{}` is unconfirmed and may be caused by faultrig: {}",
-                                           shown(finding.name()), listed.reason);
+                                           shown(finding.name()), entry.reason);
     reasons_by_check.try_emplace(finding.check, reason);
     reasons.push_back(reason);
     trial.unconfirmed.push_back(std::move(finding));
   }
   if (trial.unconfirmed.empty()) return;
-  doubt_checks(result.verdicts, result.findings, reasons_by_check);
-  doubt_checks(trial.run.judgement.verdicts, result.findings, reasons_by_check);
-  if (!result.findings.empty()) {  // the report is about those, so it needs a note
+  downgrade_checks(result.verdicts, result.findings, reasons_by_check);
+  downgrade_checks(trial.run.judgement.verdicts, result.findings, reasons_by_check);
+  if (!result.findings.empty()) {  // the report covers the confirmed findings, so add a note
     std::ranges::move(reasons, std::back_inserter(trial.run.record.hints));
     return;
   }
-  become_unknown(trial);
+  mark_run_unknown(trial);
 }
 
 std::vector<UnconfirmedFinding> ControlRuns::unconfirmed() const {

@@ -40,35 +40,39 @@ struct Instruments {
 };
 Instruments instruments_of(const RunPlan& plan);
 
-// For a run whose control runs another process makes: warns that its findings may be unconfirmed.
+// Adds a warning that the run's findings may be unconfirmed. It is for runs whose control runs
+// another process makes.
 void note_pending_controls(Trial& trial);
 
 struct UnconfirmedFinding {
   std::string name;              // Finding::name
   std::string reason;            // what the control runs showed, as a clause
-  std::filesystem::path folder;  // of the first run that showed it; it is kept
-  std::uint64_t runs = 0;        // that showed it
+  std::filesystem::path folder;  // the folder of the first run that showed it, which is kept
+  std::uint64_t runs = 0;        // how many runs showed it
 };
 
-// Remembers its decisions, so one object should serve a whole campaign. It is thread-safe.
+// Confirms findings or sets them aside. It remembers its decisions, so one object should serve a
+// whole campaign. It is thread-safe.
 class ControlRuns {
  public:
   // The runner is borrowed. A finding whose control runs are cancelled is unconfirmed.
   ControlRuns(Runner& runner, Cancellation cancellation)
       : runner_(runner), cancellation_(std::move(cancellation)) {}
 
-  // Makes the control runs that the findings of this run need, and returns them. In all these runs,
-  // unconfirmed findings move to Trial::unconfirmed, and a check with no other becomes unknown.
+  // Makes the control runs that this run's findings need, and returns them. In the run and in its
+  // controls, unconfirmed findings move to Trial::unconfirmed, and a check that has no other
+  // finding becomes unknown.
   std::vector<Trial> review(Trial& trial);
 
-  // Without those that a later run has confirmed.
+  // Returns the findings that were set aside and that no later run has confirmed.
   std::vector<UnconfirmedFinding> unconfirmed() const;
 
  private:
+  // An unconfirmed finding, and the instruments that may have caused it.
   struct Doubt {
     UnconfirmedFinding finding;
     Instruments suspected = {};  // none if the control runs were not completed
-    int reviews = 0;             // under the suspected instruments
+    int reviews = 0;             // how often it was reviewed under the suspected instruments
   };
   struct Case;
   class Examination;
@@ -83,12 +87,13 @@ class ControlRuns {
   Runner& runner_;
   Cancellation cancellation_;
   MissingWorkControls missing_work_;
-  mutable std::mutex mutex_;  // guards the members below, which use the names of failure_of
+  mutable std::mutex mutex_;  // guards the members below; findings are keyed by `failure_of`'s name
   std::condition_variable case_closed_;
   std::set<std::string> confirmed_, under_review_;
-  std::set<std::string> checked_without_faults_;  // workloads
+  std::set<std::string> checked_without_faults_;  // workloads that have had a run without faults
   std::map<std::string, Doubt> doubts_;
-  std::map<std::string, UnconfirmedFinding> explained_;  // by missing_work_; by Finding::name
+  // The findings for which `missing_work_` found a harmless cause, by Finding::name.
+  std::map<std::string, UnconfirmedFinding> explained_;
 };
 
 }  // namespace faultrig

@@ -50,9 +50,9 @@ std::string describe_weak_seeds(const Tally& tally) {
                      is_tolerated ? "do not affect the verdict" : "make the verdict unknown");
 }
 
-// Nothing unless a Lua workload sets limits for what it has measured in all runs.
+// Checks the metrics of all runs against a Lua workload's limits. Returns nothing without limits.
 std::optional<Verdict> check_figures(const Runner& runner, const Tally& tally) {
-  // The report of a single stored run has its figures already.
+  // The report of a single stored run already includes its metrics.
   if (tally.stored_codes.size() == 1) return std::nullopt;
   const Workload workload = runner.experiment().workload();
   const ScriptedJudge* const judge = scripted_judge_of(workload.checkers);
@@ -71,7 +71,7 @@ void print_figures(const Tally& tally, const std::optional<Verdict>& limits) {
   for (const std::string& reason : limits->reasons) print_row("", shown(reason));
 }
 
-// Empty unless the plan expects a verdict that no run had.
+// Returns a message if the plan expects a verdict that no run had.
 std::string missed_expectation(const RunPlan& plan, const Tally& tally) {
   const bool was_cut_short =
       tally.was_cancelled || std::ranges::any_of(tally.stored_codes, [](ExitCode code) {
@@ -83,7 +83,7 @@ std::string missed_expectation(const RunPlan& plan, const Tally& tally) {
                      tally.stored_codes.empty() ? "no seed showed it" : "the run did not show it");
 }
 
-// The verdict on the campaign as a whole, beside those of the checks of its runs.
+// Returns the verdict on the campaign as a whole, which is listed after those of the checkers.
 Verdict check_runs(const RunPlan& plan, const Tally& tally) {
   Verdict verdict;
   verdict.checker = "runs";
@@ -119,7 +119,7 @@ Validity worst_of(const std::vector<Verdict>& verdicts) {
   return std::ranges::max(verdicts, {}, &Verdict::validity).validity;
 }
 
-// The last of the verdicts is that of check_runs.
+// Returns the HTML page of a campaign. Requires that the last verdict is that of check_runs.
 std::string summary_page(const Report& report) {
   std::string body = "<table><tr><th>check</th><th>verdict</th><th>why</th></tr>\n";
   for (const Verdict& verdict : report.verdicts) {
@@ -170,8 +170,8 @@ ExitCode end_campaign(Runner& runner, const Tally& tally, const std::string& fai
     if (is_reported) return ExitCode::anomaly;
     fmt::print("\n{}:\n\n", failure_title);
     std::fflush(stdout);
-    // A program that is not deterministic may pass when the run is made again for its folder.
-    // Nothing else takes the anomaly back, not even a folder that cannot be written.
+    // A nondeterministic program may pass when the run is repeated to write its folder. Nothing
+    // else retracts the anomaly, not even a failure to write the folder.
     code = ExitCode::anomaly;
     report_errors([&] {
       const RunResult kept = runner.present(*tally.first_failure).result;
@@ -188,18 +188,18 @@ ExitCode end_campaign(Runner& runner, const Tally& tally, const std::string& fai
   std::fflush(stdout);
   const Validity validity = worst_of(verdicts);
   code = worse(code, exit_code_of(validity));
-  // The last stored run has written the files itself. They stay if they tell the whole truth.
-  const bool is_told = !stored.empty() && tally.last_stored_code == code;
-  if (is_told && (tally.met_expectation || plan.expected_verdict.empty())) return code;
+  // The last stored run wrote the report files. Keep them if they match the campaign's result.
+  const bool has_current_reports = !stored.empty() && tally.last_stored_code == code;
+  if (has_current_reports && (tally.met_expectation || plan.expected_verdict.empty())) return code;
   const OutputOptions& output = runner.output();
   if (!output.junit && !output.html) return code;
   const std::string title = fmt::format("{} {}", portable_target_name(plan), plan.workload);
   const Report report{nullptr, {}, verdicts, validity, static_cast<int>(code), title};
-  const ExitCode written = report_errors([&] {
+  const ExitCode write_code = report_errors([&] {
     if (output.junit) write_file(*output.junit, junit_xml(report));
-    if (output.html && !is_told) write_file(*output.html, summary_page(report));
+    if (output.html && !has_current_reports) write_file(*output.html, summary_page(report));
   });
-  return worse(code, written);
+  return worse(code, write_code);
 }
 
 }  // namespace faultrig

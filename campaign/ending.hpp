@@ -1,5 +1,5 @@
-// How every campaign ends, whatever its strategy and its backend: the limits of figures and the
-// plan's expectation are checked, the reports are written, and one exit code is chosen.
+// Ends a campaign, whatever its strategy and backend: checks the limits on metrics and the plan's
+// expected verdict, writes the reports, and chooses the exit code.
 #pragma once
 
 #include <string>
@@ -11,11 +11,13 @@ namespace faultrig {
 // Prints the anomalies and the unknown runs, each kind with its count.
 void print_tally(const Tally& tally);
 
-// The verdict to print. It includes the limits and the expectation, as the exit code does.
+// Returns the verdict to print. Like the exit code, it accounts for limits and the expected
+// verdict.
 Validity final_validity(const Runner& runner, const Tally& tally);
 
-// The first failure is kept as a run folder and reported under `failure_title`; the files of
-// --junit and --html are then about that run. Without a failure they sum up all runs.
+// Writes the final reports and returns the exit code. The first failure is stored as a run folder
+// and printed under `failure_title`, and the --junit and --html files describe that run. Without a
+// failure they summarize all runs.
 ExitCode end_campaign(Runner& runner, const Tally& tally, const std::string& failure_title);
 
 }  // namespace faultrig

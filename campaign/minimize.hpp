@@ -13,17 +13,16 @@
 
 namespace faultrig {
 
-// Delta debugging over a list: the fewest items that still fail (Zeller and Hildebrandt 2002,
-// "Simplifying and isolating failure-inducing input", ddmin by complements).
+// Returns a minimal sublist of `items`, in their order, for which `fails` is still true. Requires
+// that `items` fail. After a cancellation it returns the smallest failing list so far.
 //
-// The result is 1-minimal as far as `fails` can tell: leaving any one item out no longer fails. A
-// `fails` that is a matter of luck (a simulated run reacts to everything) may leave more.
-// Cost: O(n log n) calls when few items matter, O(n^2) at worst. Each call copies what is left of
-// the list, so a long list takes its time even when `fails` says no at once: a caller that has to
-// end soon passes a cancellation.
-
-// Requires that `items` fail. Keeps their order. After a cancellation, the
-// fewest items known to fail are the result.
+// The result is 1-minimal: without any one item it no longer fails. It may be larger if `fails` is
+// noisy, as it is for simulated runs, which react to every change.
+//
+// Source: Zeller and Hildebrandt 2002, "Simplifying and isolating failure-inducing input", ddmin by
+// complements. Cost: O(n log n) calls if few items matter, O(n^2) at worst. Each call copies the
+// remaining list, so a long list is slow even if `fails` returns at once; a caller with a deadline
+// should pass a cancellation.
 template <typename T>
 std::vector<T> minimized(std::vector<T> items,
                          const std::function<bool(const std::vector<T>&)>& fails,
@@ -42,20 +41,16 @@ std::vector<T> minimized(std::vector<T> items,
         from = to;
       }
     }
-    // What did not fail alone may fail now that others are gone.
+    // An item that was needed before may be removable now that others are gone.
     if (chunk == 1 && !left_something_out) break;
     chunk = chunk == 1 ? 1 : chunk / 2;
   }
   return items;
 }
 
-// The plainest fault that may do the work of another one, for shrinking.
-//
-// Nodes that are killed or stand still are out of reach of the others. If a failure needs only
-// that, a cut shows it better: every program runs on untouched, and the network alone is to blame.
-
-// The step of a script that cuts off the nodes which `fault` has stopped, at the same time and for
-// as long as its `step`. Nothing where it stops no programs, all of them, or one after the other.
+// Returns a script step that partitions away the nodes which `fault` killed or paused, with the
+// timing of its `step`. If a failure only needs those nodes to be unreachable, a partition is the
+// simpler explanation. Returns nothing if the fault stops no node, all nodes, or one after another.
 std::optional<Options> cut_in_place_of(const FaultRecord& fault, const Options& step,
                                        std::size_t nodes);
 

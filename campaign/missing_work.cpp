@@ -23,7 +23,8 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// Fewer requests that are missing at the end may have been lost one by one.
+// A list has stopped growing if this many of the last requests are missing. Fewer could be
+// individual losses.
 constexpr std::ptrdiff_t min_trailing_requests = 3;
 constexpr milliseconds load_after_restart = seconds(8), control_deadline = seconds(10);
 
@@ -41,18 +42,18 @@ struct Arrivals {
     std::optional<Time> arrived;  // when a read first showed it
   };
   std::vector<Request> requests;   // in the order in which they were sent
-  std::size_t max_length = 0;      // of a list
+  std::size_t max_length = 0;      // the length of the longest list that was read
   Time full_since{};               // when a list first had that length
   bool has_lost_elements = false;  // the last read lacks one that an earlier read showed
 
   bool has_only_one() const {
-    return std::ranges::count_if(requests,
-                                 [](const Request& one) { return one.arrived.has_value(); }) == 1;
+    return std::ranges::count_if(
+               requests, [](const Request& request) { return request.arrived.has_value(); }) == 1;
   }
   bool has_stopped() const {
     return std::ssize(requests) > min_trailing_requests && max_length > 0 &&
            std::none_of(requests.end() - min_trailing_requests, requests.end(),
-                        [](const Request& one) { return one.arrived.has_value(); });
+                        [](const Request& request) { return request.arrived.has_value(); });
   }
 };
 
@@ -82,7 +83,7 @@ Arrivals arrivals_of(const History& history) {
   return arrivals;
 }
 
-// A run in a child process has left its history in its folder.
+// Applies `analysis` to the run's history, which is on disk if a child process made the run.
 template <typename Analysis>
 auto analyze_history(const Trial& trial, Analysis analysis) {
   if (!trial.run.history.operations().empty() || trial.folder.empty()) {
@@ -93,7 +94,8 @@ auto analyze_history(const Trial& trial, Analysis analysis) {
 
 Arrivals arrivals_in(const Trial& trial) { return analyze_history(trial, arrivals_of); }
 
-// The last error of a kind of update, if the system itself has refused its last few; else empty.
+// If the system itself refused all the last updates of some kind, returns the last error. Otherwise
+// returns an empty string.
 std::string last_refusal(const History& history) {
   constexpr int min_refusals = 10;
   std::map<std::string, std::pair<int, std::string>> by_kind;
@@ -135,7 +137,7 @@ Options script_step_of(const char* fault, milliseconds at, milliseconds length) 
   return step;
 }
 
-// Frequent reads show when an update arrives, and no deadline need be waited for.
+// Returns a plan whose frequent reads show when each update arrives, with a short final deadline.
 RunPlan measuring_plan(RunPlan plan, milliseconds duration) {
   plan.duration = duration;
   plan.stop_on_anomaly = false;
@@ -145,6 +147,7 @@ RunPlan measuring_plan(RunPlan plan, milliseconds duration) {
   return plan;
 }
 
+// Returns whether the list stops at the same length in a run whose only fault is a restart.
 bool stops_at_same_length(const Trial& trial, const Arrivals& original, const RunPlan& plain,
                           const MissingWorkControls::MakeRun& make) {
   const milliseconds restart =
@@ -155,7 +158,8 @@ bool stops_at_same_length(const Trial& trial, const Arrivals& original, const Ru
   return is_complete(control) && arrivals_in(control).max_length == original.max_length;
 }
 
-// Nothing if the faults left no job behind this time.
+// Repeats the faults and then sets the clocks ahead. Returns whether all jobs that the faults left
+// behind then arrived, or nothing if there were none or the run was incomplete.
 std::optional<bool> arrives_with_clocks_ahead(const Trial& trial, Time first_loss,
                                               const RunPlan& plain,
                                               const MissingWorkControls::MakeRun& make) {
@@ -197,15 +201,16 @@ std::optional<bool> arrives_with_clocks_ahead(const Trial& trial, Time first_los
   return have_all_arrived;
 }
 
-bool has_effects(const RunPlan& plan) {
+bool is_job_workload(const RunPlan& plan) {
   return plan.workload == "delivery" || plan.workload == "exactly_once";
 }
 
 bool may_be_leased(const Trial& trial, const Arrivals& arrivals) {
   const RunPlan& plan = trial.run.record.plan;
-  return has_effects(plan) && !plan.workload_options.has("within_ms") &&
+  return is_job_workload(plan) && !plan.workload_options.has("within_ms") &&
          !trial.run.record.faults.empty() && !arrivals.has_stopped() &&
-         std::ranges::any_of(arrivals.requests, [](const auto& one) { return !one.arrived; });
+         std::ranges::any_of(arrivals.requests,
+                             [](const auto& request) { return !request.arrived; });
 }
 
 }  // namespace
@@ -225,19 +230,19 @@ std::string MissingWorkControls::cause_of_refusals(const Trial& trial, const Run
   if (error.empty()) return "";
   const RunRecord& record = trial.run.record;
   const std::lock_guard lock(mutex_);
-  const auto [known, is_new] = limits_.try_emplace(without_digits(error));
+  const auto [cached, is_new] = limits_.try_emplace(without_digits(error));
   if (is_new) {
     RunPlan plan = plain;
     plan.fault_script.clear();
     plan.duration = since_start(trial, record.connected.value_or(Time{})) + load_after_restart;
     const Trial control = make(std::move(plan), "without faults");
-    if (is_complete(control)) known->second = analyze_history(control, last_refusal);
+    if (is_complete(control)) cached->second = analyze_history(control, last_refusal);
   }
-  if (known->second.empty()) return "";
+  if (cached->second.empty()) return "";
   return fmt::format(
       "the system also stopped accepting updates in a control run without faults, with `{}`; if it "
       "has reached a limit, raise that, or lower --rate or --duration",
-      shown(known->second));
+      shown(cached->second));
 }
 
 std::string MissingWorkControls::harmless_cause(const Finding& finding, const Trial& trial,
@@ -245,7 +250,7 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   if (finding.check == checks::recovery) return cause_of_refusals(trial, plain, make);
   const RunPlan& plan = trial.run.record.plan;
   const bool may_have_pages = !plan.workload_options.boolean("whole_reads", true);
-  if (!may_have_pages && !has_effects(plan)) return "";
+  if (!may_have_pages && !is_job_workload(plan)) return "";
   const Arrivals arrivals = arrivals_in(trial);
   const std::lock_guard lock(mutex_);
   if ((may_have_pages || arrivals.has_only_one()) && arrivals.has_stopped() &&
@@ -266,8 +271,8 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   }
   if (arrivals.has_lost_elements || !may_be_leased(trial, arrivals)) return "";
   if (!has_long_lease_ && lease_runs_++ < max_lease_runs) {
-    const auto lost =
-        std::ranges::find_if(arrivals.requests, [](const auto& one) { return !one.arrived; });
+    const auto lost = std::ranges::find_if(arrivals.requests,
+                                           [](const auto& request) { return !request.arrived; });
     has_long_lease_ = arrives_with_clocks_ahead(trial, lost->accepted, plain, make);
   }
   if (!has_long_lease_.value_or(false)) return "";

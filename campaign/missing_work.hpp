@@ -10,8 +10,8 @@
 // Updates that a system refuses after healing have a harmless cause too: it may be full, or its
 // credentials may have expired. It then stops accepting them without the faults as well.
 //
-// These runs only measure. They kill and skew what the user did not ask to, so their own findings
-// are not the system's.
+// These runs only measure. They inject kills and clock jumps that the user did not ask for, so
+// their own findings are not reported.
 //
 // Cost: for a campaign, one run for each length at which a list stops, at most two for leases, and
 // one for each error with which updates are refused.
@@ -29,29 +29,32 @@
 
 namespace faultrig {
 
-// Whether the finding says that acknowledged updates of a list are missing, or that a system which
-// serves reads accepts no more updates.
+// Returns whether the finding says that acknowledged updates of a list are missing, or that a
+// system which serves reads accepts no more updates.
 bool is_about_missing_work(const Finding& finding, const RunRecord& record);
 
-// It remembers its results, and is thread-safe.
+// Looks for harmless causes of missing updates. It remembers its results, and is thread-safe.
 class MissingWorkControls {
  public:
   // Makes a control run. The purpose completes "a control run ...".
   using MakeRun = std::function<Trial(RunPlan plan, std::string_view purpose)>;
 
-  // The harmless cause of the run's missing updates and what to do about it, as a clause; empty if
-  // there is none. `plain` repeats the run at normal speed, with its faults as a script.
+  // Returns a harmless cause of the missing updates and what to do about it, as a clause, or an
+  // empty string if there is none. `plain` repeats the run at normal speed, with its faults as a
+  // script.
   std::string harmless_cause(const Finding& finding, const Trial& trial, const RunPlan& plain,
                              const MakeRun& make);
 
  private:
   std::string cause_of_refusals(const Trial& trial, const RunPlan& plain, const MakeRun& make);
 
-  std::mutex mutex_;                    // is held during a control run
-  std::map<std::size_t, bool> is_cap_;  // by the length of the list
-  std::optional<bool> has_long_lease_;
+  std::mutex mutex_;  // is held during a control run
+  // for each length at which a list stopped, whether it is a page size
+  std::map<std::size_t, bool> is_cap_;
+  std::optional<bool> has_long_lease_;  // unset until a control run has decided it
   int lease_runs_ = 0;
-  // For an error without its numbers, the one that ended the updates of its control run, if any.
+  // Maps an error, without its digits, to the error with which the control run's updates were
+  // finally refused, or to an empty string if they were not.
   std::map<std::string, std::string> limits_;
 };
 

@@ -15,27 +15,26 @@
 
 namespace faultrig {
 
-// The script step that injects this fault in another live run. `end` is that of the main phase.
+// Returns the script step that injects this fault in another live run. `end` is the end of the main
+// phase.
 Options repeatable_step(const FaultRecord& fault, Time end);
 
 // Looks for a small plan that reproduces one finding of a live search, and measures how often it
 // does.
 //
 // A live run may show a bug one time in twenty, so a run that does not show it proves little, and
-// delta debugging (shrink.hpp) stops early. This only learns from the runs that do show it. The
-// first candidate has no faults. Each other is a random few of the faults of such a run, mostly
-// those just before the failure. A candidate counts as confirmed once it has shown the finding a
-// second time. Attempts are independent, so any number can be under way at once. For a finding
-// about time, a new candidate gets a short wait, and only the runs that confirm it get the full
-// one.
-
+// delta debugging (shrink.hpp) stops early. This class learns only from the runs that do show it.
+// The first candidate has no faults. Each later one has a few random faults of such a run, mostly
+// those just before the failure. A candidate is confirmed once it has shown the finding a second
+// time. Attempts are independent, so any number can run in parallel. For a liveness finding, a new
+// candidate gets a short wait, and only the runs that confirm it get the full one.
 class Reproduction {
  public:
   struct Candidate {
     RunPlan plan;
     std::optional<Trial> example = {};   // its first run that showed the finding
     std::optional<Time> failed_at = {};  // when it showed in that run, if that is known
-    // These count the runs after that one. Some of those that were started may not have ended.
+    // How many runs after that one were started, have ended, and have shown the finding.
     std::uint64_t started = 0, attempts = 0, hits = 0;
   };
   struct Attempt {
@@ -45,14 +44,15 @@ class Reproduction {
 
   Reproduction(Finding finding, const Trial& first);
 
-  // Another run that has shown the finding, with a plan of its own.
+  // Adds another run that has shown the finding, with a different plan.
   void add_example(const Trial& trial);
+  // Returns the next plan to try. Pass its run to `learn`.
   Attempt next(Random random);
   void learn(std::size_t candidate, const Trial& trial);
 
   // The confirmed candidate with the fewest faults; if none is confirmed, the smallest example.
   const Candidate& best() const { return candidates_[best_index()]; }
-  std::uint64_t runs() const { return runs_; }  // that were started
+  std::uint64_t runs() const { return runs_; }  // how many attempts were started
   // Whether more runs are unlikely to improve the best plan.
   bool is_done() const;
 
@@ -76,18 +76,20 @@ class SearchFindings {
   bool empty() const { return entries_.empty(); }
   bool contains(const std::string& name) const { return entries_.contains(name); }
 
-  // Takes every run that has ended, and returns the names of the findings that are new.
+  // Records a finished run, and returns the names of the findings that are new.
   std::vector<std::string> add(const Trial& trial);
   // The same for a control run, which only adds the findings that no other run has shown.
   std::vector<std::string> add_control(const Trial& trial);
+  // Returns whether the run with this seed came from `next_attempt`.
   bool is_attempt(std::uint64_t seed) const { return attempts_.contains(seed); }
 
   // Whether some finding still lacks a small, confirmed plan.
   bool needs_attempts() const { return neediest() != nullptr; }
-  // The next attempt to reproduce a finding. Requires that there is a finding.
+  // Returns the next attempt to reproduce a finding. Requires that there is a finding.
   RunRequest next_attempt();
 
-  // Causes come before their likely consequences, and frequent findings before rare ones.
+  // Returns the findings, with causes before their likely consequences and frequent before rare
+  // ones.
   std::vector<SearchFinding> report(const Runner& runner) const;
   // The runs that the report names.
   std::vector<Trial> examples() const;
@@ -96,8 +98,8 @@ class SearchFindings {
   struct Entry {
     Finding finding;
     Reproduction reproduction;
-    std::set<std::uint64_t> runs;  // the numbers of those that showed it, without attempts
-    std::size_t first_size = 0;    // the faults of the first of them
+    std::set<std::uint64_t> runs;  // the numbers of the exploring runs that showed it
+    std::size_t first_size = 0;    // the number of faults in the first of them
   };
   struct PendingAttempt {
     std::string name;
@@ -106,11 +108,12 @@ class SearchFindings {
 
   std::vector<const Entry*> ranked() const;
   const Entry* cause_of(const Entry& entry) const;
+  // Returns the finding that most needs another attempt, or nullptr if none does.
   const Entry* neediest() const;
 
   std::map<std::string, Entry> entries_;              // by name
   std::map<std::uint64_t, PendingAttempt> attempts_;  // by seed
-  std::uint64_t runs_ = 0;                            // without attempts
+  std::uint64_t runs_ = 0;                            // not counting attempts to reproduce
 };
 
 }  // namespace faultrig

@@ -12,9 +12,7 @@
 
 namespace faultrig {
 
-// Ranges of seeds: 7, or "1..1000" with both ends; in files also a list of these.
-// Implemented in seed_range.cpp.
-
+// An inclusive range of seeds, written as 7 or "1..1000". Implemented in seed_range.cpp.
 struct SeedRange {
   std::uint64_t first = 1;
   std::uint64_t last = 1;  // included; last >= first
@@ -22,16 +20,16 @@ struct SeedRange {
   std::vector<std::uint64_t> all() const;
 };
 
-// `name` is the flag or the key that says it, for messages. Throws UsageError for what is neither a
-// seed nor a range of seeds, and for more than `most` seeds.
+// Parses a seed or a range. `name` is the flag or key, for error messages. Throws UsageError if the
+// text is malformed or has more than `most` seeds.
 SeedRange read_seed_range(std::string_view text, std::string_view name, std::uint64_t most);
 
-// What `key` of these options says: a number, a text, or a list of them. The same refusals, with
-// their place. Nothing where the key is not there.
+// Reads the option `key`, which is a number, a range or a list of them. Returns no ranges if it is
+// absent. Throws like `read_seed_range`, with the location in the file.
 std::vector<SeedRange> read_seed_ranges(const Options& options, const std::string& key,
                                         std::uint64_t most);
 
-// Every seed of a range, or those up to the lowest that fails.
+// Runs every seed of a range, or with `stops_at_failure` those up to the lowest that fails.
 class SeedStrategy : public Strategy {
  public:
   SeedStrategy(SeedRange seeds, bool stops_at_failure)
@@ -47,16 +45,16 @@ class SeedStrategy : public Strategy {
 };
 
 struct AttemptOptions {
-  PlanVariation* variation = nullptr;  // gives every attempt after the first other faults
+  PlanVariation* variation = nullptr;  // if set, varies the faults of every attempt after the first
   // With more than one, the runner must allow several runs at once, and only the attempt that
   // decides the result is kept and printed.
   unsigned threads = 1;
   bool makes_controls = true;  // see CampaignOptions
 };
 
-// What `faultrig run` does unless it is asked for more: as many runs as the plan has attempts,
-// until one finds an anomaly or cannot be completed. Attempts that run side by side continue until
-// the anomaly is the one that the plan expects. Returns the worst exit code of all of them.
+// The default mode of `faultrig run`: runs the plan up to its number of attempts, until one finds
+// an anomaly or cannot be completed. Parallel attempts continue until the anomaly is the one that
+// the plan expects. Returns the worst of their exit codes.
 ExitCode run_attempts(Runner& runner, std::uint64_t first_seed, const AttemptOptions& options = {});
 
 }  // namespace faultrig

@@ -1,10 +1,10 @@
 // The test of the tests: every planted bug of a target must be found by its plan, and the same plan
 // over the same seeds must find nothing in the clean target.
 //
-// For each bug the seeds from 1 on are tried until it has been found `finds` times or the plan's
-// attempts are used up; the control checks the seeds that were tried. The median of the gaps
-// between finds is the number of seeds that it takes. Both go through the whole of what a run is:
-// faults, clients, invariants, checkers. Bugs that one plan finds share its clean runs.
+// For each bug, seeds are tried from 1 upward until it has been found `finds` times or the plan's
+// attempts are used up. Control runs then check the same seeds without the bug. The median gap
+// between detections is reported as the number of seeds that the bug takes. All are complete runs,
+// with faults, clients, invariants and checkers. Bugs with the same plan share their control runs.
 #pragma once
 
 #include <cstdint>
@@ -27,22 +27,24 @@ struct SelftestCase {
 
 struct SelftestOptions {
   unsigned threads = 2;
-  int finds = 5;  // after which a bug counts as well known
+  int finds = 5;  // stop trying a bug after this many detections
   Cancellation cancellation;
-  std::function<void(const std::string&)> progress;  // the bug that is being tried; may be empty
-  // Without them a run with the bug ends at its first certain anomaly, but for that of seed 1.
+  std::function<void(const std::string&)> progress;  // receives each bug's name; may be empty
+  // Whether to record each bug's symptoms for hints. If not, every run with the bug except that of
+  // seed 1 stops at its first definite anomaly.
   bool wants_signatures = true;
 };
 
+// The selftest's result for one planted bug.
 struct SelftestRow {
   std::string bug;
-  std::string breaks;
-  bool was_tried = false;                   // false: the budget was spent before
-  std::optional<std::uint64_t> first_seed;  // that found it
+  std::string breaks;                       // the property that the bug violates
+  bool was_tried = false;                   // false if the budget ran out first
+  std::optional<std::uint64_t> first_seed;  // the lowest seed that found it
   std::uint64_t tried = 0;                  // seeds with the bug on
-  std::uint64_t found = 0;                  // of them
-  std::uint64_t median_seeds = 0;  // from one find to the next, the first counted from seed 1
-  std::string anomaly;             // the first thing found, most often
+  std::uint64_t found = 0;                  // how many of them found it
+  std::uint64_t median_seeds = 0;  // the median gap between detections, starting from seed 1
+  std::string anomaly;             // the most common first finding
   std::vector<std::string> also;   // other findings, most frequent first
   std::uint64_t control_valid = 0;
   std::uint64_t control_unknown = 0;
@@ -60,9 +62,9 @@ struct SelftestResult {
 SelftestResult selftest(const std::vector<SelftestCase>& cases, const TargetManifest& manifest,
                         const SelftestOptions& options);
 
-// In any seed of a simulation, or in most live tries.
+// Returns whether the bug was detected by any simulated seed, or in most live tries.
 bool is_found(const SelftestRow& row);
-// Found, and no false alarm.
+// Returns whether the bug was detected and its control runs raised no false alarm.
 bool passed(const SelftestRow& row);
 
 }  // namespace faultrig

@@ -1,7 +1,7 @@
-// A value that this process shares with the copies that it makes of itself from then on.
+// A value in shared memory, visible to the children that this process forks afterwards.
 //
-// Either side may end at any moment, so T has nothing to destroy; its parts are atomic and without
-// locks.
+// Either side may die at any moment, so T must need no destructor, and its members must be
+// lock-free atomics.
 #pragma once
 
 #include <sys/mman.h>

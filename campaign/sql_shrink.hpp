@@ -5,9 +5,10 @@
 // keys, in the order in which the run saw their statements complete. It then tries subsets of the
 // writers, and other orders, both near the recorded one and entirely random. Once an order shows
 // the anomaly, it removes transactions and steps and simplifies the SQL while the anomaly remains.
-// The checker that found the anomaly checks every play.
+// Each execution of an order is called a play, and is checked by the checker that found the
+// anomaly.
 //
-// Cost: some hundred plays, each of a few dozen statements.
+// Cost: a few hundred plays, each of a few dozen statements.
 #pragma once
 
 #include <optional>
@@ -22,19 +23,20 @@
 namespace faultrig {
 
 struct SqlShrinkInput {
-  std::span<const Operation> operations;  // of the run
+  std::span<const Operation> operations;  // the run's history
   const Transcript& transcript;
   const NotIsolated::Anomaly& anomaly;
-  IsolationLevel level;  // that the run was checked against
+  IsolationLevel level;  // the level that the run was checked against
 };
 
 struct SqlShrinkResult {
   std::optional<SqlReproduction> found;  // nothing if no order showed the anomaly
-  int plays = 0;
-  int blocked = 0;  // of these, the ones that ended at a lock
+  int plays = 0;                         // how many orders of statements were executed
+  int blocked = 0;                       // how many of them blocked on a lock
 };
 
-// After a cancellation it returns the smallest reproduction so far.
+// Searches for a minimal sequence of statements that shows the anomaly; `play` executes each
+// candidate. After a cancellation it returns the smallest reproduction so far.
 SqlShrinkResult shrink_sql(const SqlShrinkInput& input, const PlaySql& play,
                            const Cancellation& cancellation);
 

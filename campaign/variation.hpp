@@ -32,6 +32,7 @@ struct FaultGroup {
   std::vector<std::string> kinds;
 };
 
+// Generates the varied plans of a live search, and those of its preliminary tests.
 class PlanVariation {
  public:
   // `asked` is the plan as the user gave it, before any default, and `resolved` is what
@@ -51,11 +52,11 @@ class PlanVariation {
   // Whether the target or the backend cannot have a kind that is left out.
   bool is_unsupported(const std::string& kind) const { return unsupported_.contains(kind); }
 
-  // Later plans have no fault that needs this.
+  // Excludes from later plans every fault that needs this capability.
   void leave_out(Capability need, const std::string& reason);
 
-  // The speed of the clocks, if the plan's backend or its checks leave no choice or the user has
-  // set one. Otherwise later plans have that of set_speed, unless their workload checks timing.
+  // Returns the clock speed if the user, the backend or the checks have fixed it. Otherwise later
+  // plans use the speed given to `set_speed`, unless their workload checks timing.
   std::optional<int> fixed_speed() const;
   void set_speed(int speed) { speed_ = speed; }
   // How long the cluster takes to get ready, and one node to start again, in real time.
@@ -68,7 +69,7 @@ class PlanVariation {
   void trust_membership() { trusts_membership_ = true; }
   bool has_group(std::string_view name) const;
 
-  // These plans are complete.
+  // The following functions return fully resolved plans.
   RunPlan smoke_test(std::uint64_t seed) const;  // short, without faults, with default options
   // The same with slow syncs on all nodes, which shows whether the system syncs at all. It ends
   // with a restart of one node. Nothing if no plan would have a power failure.
@@ -77,10 +78,12 @@ class PlanVariation {
   RunPlan speed_test(std::uint64_t seed, int speed, bool has_stalls) const;
   // A node leaves and joins again, with no other fault. Nothing if no plan would change members.
   std::optional<RunPlan> membership_test(std::uint64_t seed) const;
+  // The user's plan with only its faults varied.
   RunPlan with_other_faults(std::uint64_t seed);
   RunPlan with_everything_varied(std::uint64_t seed);
 
  private:
+  // Returns whether the user left this setting unspecified.
   bool is_open(PlanMember setting) const { return !asked_.is_given(setting); }
   RunPlan resolved(RunPlan plan) const;
   RunPlan seeded(std::uint64_t seed) const;

@@ -6,7 +6,7 @@
 //   points = 10
 //   reason = "Your elections are correct; our scenario does not fit them."
 //
-// Decisions are applied to the results of every grading, and are never among the kept grades.
+// Decisions are applied anew after every grading, and are never stored with the cached grades.
 #pragma once
 
 #include <filesystem>
@@ -23,17 +23,19 @@ struct StaffDecision {
   std::string submission;
   std::string item;  // its id
   int points = 0;
-  std::string reason;  // which the student sees; may be empty
+  std::string reason;  // shown to the student; may be empty
 };
 
-// It has the lab's name, because labs may share a results folder and the ids of items.
+// Returns the path of the decisions file. It includes the lab's name, because labs may share a
+// results folder and item ids.
 std::filesystem::path decisions_file(const Lab& lab, const std::filesystem::path& results);
 
-// Throws UsageError with the place in the file.
+// Parses a decisions file. Throws UsageError with the location of the mistake.
 std::vector<StaffDecision> read_decisions(std::string_view toml, const std::string& file,
                                           const Lab& lab);
 
-// A decision also overrides a result, and then leaves a note for the staff if the two differ.
+// Sets the points that the staff decided. A decision also overrides a computed result, and leaves a
+// note for the staff if the two differ.
 void apply_decisions(const std::vector<StaffDecision>& decisions, Grade& grade);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// The submissions of a class: a process for each, so many at a time, and their results as they
-// come. Whatever one of them does, the others' grades do not change.
+// Grades the submissions of a class in parallel, each in its own worker process, so that no
+// submission can affect another's grade.
 #pragma once
 
 #include <chrono>
@@ -17,56 +17,56 @@
 
 namespace faultrig {
 
+// One student's submission.
 struct ClassWork {
-  std::string name;  // of the submission, unique among all
-  std::filesystem::path work;
-  std::vector<std::string> items = {};  // ids; empty: those of the class
+  std::string name;                     // unique within the class
+  std::filesystem::path work;           // its folder, or its only file
+  std::vector<std::string> items = {};  // the ids of the items to grade; empty: ClassOptions::items
 };
 
-// By the last parts of their paths. Throws UsageError for what is not there.
+// Returns a submission for each path, named after the path's last components. Throws UsageError if
+// a path does not exist.
 std::vector<ClassWork> name_work(const std::vector<std::string>& paths);
 
-// The folder of a control group, which ends with the last owner of this.
+// The folder of a cgroup, which is removed when the last copy of the pointer is destroyed.
 using GroupFolder = std::shared_ptr<const std::filesystem::path>;
 
 struct ClassOptions {
   std::vector<std::string> items;    // ids; empty: all
-  std::chrono::milliseconds time{};  // for each submission
-  bool counts_cpu_time = false;      // against `time`, and not real time
-  unsigned jobs = 1;                 // submissions at a time; runs of a single one
+  std::chrono::milliseconds time{};  // the time limit for each submission
+  bool counts_cpu_time = false;      // whether `time` limits CPU time instead of real time
+  unsigned jobs = 1;                 // parallel submissions, or parallel runs if there is only one
   std::string version;               // of faultrig
   Cancellation cancellation;
-  // What was graded of a submission before, by its name; may be empty (kept_grades.hpp).
+  // Returns the cached grade of the named submission (kept_grades.hpp); may be empty.
   std::function<std::optional<Grade>(const std::string&)> earlier;
-  // For one submission, of which so many runs go on at once. May return nullptr.
+  // Creates the cgroup for one submission with that many parallel runs. May return nullptr.
   std::function<GroupFolder(unsigned runs_at_once)> make_group;
-  // The program that carries this out (grade_work), and its arguments.
+  // Returns the command line of a worker process that calls `grade_work` for this job.
   std::function<std::vector<std::string>(const WorkerOrder&)> command_of_worker;
 };
 
-// In the order of `works`. `told` is called with each grade when it is made and whenever it has
-// changed; the last time it is complete, or `interrupted` says why not.
 struct ClassGrades {
-  std::vector<Grade> grades;
-  std::string interrupted;
+  std::vector<Grade> grades;  // in the order of the submissions
+  std::string interrupted;    // why the grading stopped early; empty if all grades are complete
 };
+// Grades all submissions. `told` is called with a submission's index and grade when the grade is
+// created and whenever it changes. In the last call it is complete, unless grading was interrupted.
 ClassGrades grade_class(const Lab& lab, const std::vector<ClassWork>& works,
                         const ClassOptions& options,
                         const std::function<void(std::size_t, const Grade&)>& told);
 
-// The end of a grading whose items have not all been graded. Nobody loses them for that, unless the
-// time was up for work that is known to be what takes so long, or for tests: what they try is
-// quick.
-
+// Why grading ended early: the worker died, or time ran out for a program or for students' tests.
 enum class GivenUp { worker_ended, late, late_tests };
+// Completes a grade whose remaining items will not be run. They stay ungraded, with two exceptions
+// in which they are lost: time ran out for a program that is already known to be too slow, or for
+// students' tests, whose target is fast.
 void give_up_rest(Grade& grade, const std::string& why, GivenUp how);
 
-// What a lost item says of the program, in plain words: first those of the lab, which knows what
-// students write, then those that hold for every lab.
-
-// Fills in the `mistake` of each lost item whose finding has a known cause. A cause that the lab
-// ties to some items, such as a missing sync to those with power failures, is not named if another
-// item shows the same finding without their faults. A cause of the lab replaces the item's hint.
+// Fills in `mistake`, a plain explanation, for each lost item whose finding has a known cause. The
+// lab's own causes take precedence over the general ones, and replace the item's hint. A cause that
+// the lab ties to some items, such as a missing sync to those with power failures, is not named if
+// another item shows the same finding without their faults.
 void name_mistakes(const Lab& lab, Grade& grade);
 
 }  // namespace faultrig

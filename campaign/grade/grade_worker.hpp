@@ -1,7 +1,7 @@
-// The process that grades one student's work, item by item, and writes down each as it is done.
+// The worker process that grades one submission, and saves the result after each item.
 //
-// It may run out of memory or hang on what the work does: then whoever grades the class starts
-// another one, which goes on with the item after those that are written down.
+// A submission may make it hang or run out of memory. `grade_class` then starts another worker,
+// which continues after the saved items.
 #pragma once
 
 #include <chrono>
@@ -13,21 +13,23 @@
 
 namespace faultrig {
 
+// What one worker process is asked to grade, and within which limits.
 struct WorkerOrder {
-  std::string work;                      // what was handed in: a folder, or the one file
-  std::string file;                      // the grade.json that it keeps, in a folder of its own
-  std::chrono::milliseconds time{};      // until all items have been graded
-  bool counts_cpu_time = false;          // against `time`, in simulated runs (charged_time)
-  unsigned jobs = 1;                     // runs at a time
-  std::string control_group;             // the folder of that in which the work runs; may be empty
-  std::vector<std::uint64_t> lab_seeds;  // those that --seeds has replaced; may be empty
+  std::string work;  // the submission: a folder or a single file
+  std::string file;  // the grade.json that the worker updates, in a folder of its own
+  std::chrono::milliseconds time{};      // the time limit for all items together
+  bool counts_cpu_time = false;          // whether `time` limits `charged_time` in simulated runs
+  unsigned jobs = 1;                     // parallel runs
+  std::string control_group;             // the folder of the submission's cgroup; may be empty
+  std::vector<std::uint64_t> lab_seeds;  // the lab's own seeds, if --seeds has replaced them
 };
 
-// With this exit code ends a worker that ran out of memory, as a flood of messages makes it do. So
-// nobody takes that for a refusal of the machine.
+// The exit code of a worker that ran out of memory, typically from a flood of messages. It is
+// distinct so that it is not mistaken for a problem of the host.
 inline constexpr int flooded_worker_exit = 5;
 
-// Leaves processes of the work behind. Throws EnvironmentError.
+// Grades one submission into `order.file`. It may leave the submission's processes running. Throws
+// EnvironmentError.
 void grade_work(const Lab& lab, const WorkerOrder& order);
 
 }  // namespace faultrig

@@ -1,8 +1,8 @@
-// A student's submission, prepared for running: copied, with the lab's kit, built, and with a
-// manifest by which it is run confined.
+// Prepares a submission for running: copies it, adds the lab's kit, builds it, and writes a
+// manifest that runs it in a sandbox.
 //
 //   FOLDER/work/         the copy
-//   FOLDER/build.txt     what the compiler said
+//   FOLDER/build.txt     the compiler's output
 //   FOLDER/target.toml
 #pragma once
 
@@ -16,37 +16,39 @@
 
 namespace faultrig {
 
+// The result of building a submission.
 struct HandedIn {
   std::string manifest;  // path of target.toml
-  std::string refusal;   // why it cannot be run, to the student; empty when it can
-  std::string trouble;   // why the staff must look at it; then `refusal` costs no points
-  std::string missing;   // a program of the machine that the work takes and that is not here: "go"
-  std::vector<std::string> for_staff;
-  bool has_threads = false;
+  std::string refusal;   // tells the student why it cannot be run; empty if it can
+  // if not empty, why the staff must look at it; `refusal` then costs no points
+  std::string trouble;
+  std::string missing;  // a tool that it needs and this host lacks, such as "go"; else empty
+  std::vector<std::string> for_staff;  // notes that only the staff see
+  bool has_threads = false;            // whether it must run as described in threaded_work.hpp
 };
 
-// Leaves work to the staff whose `output` names a missing module (lacks_module).
+// Refers a submission to the staff because its `output` names a missing module (`lacks_module`).
 void note_missing_module(const std::string& output, HandedIn& in);
 
-// What is missing where no machine that repeats can start.
+// The value of `missing` if this host cannot start a deterministic VM.
 inline constexpr const char* missing_machines = "--backend vm";
 
-// How much memory all processes of one submission may have together, of which so many runs go on
-// `at_once`.
+// Returns the memory limit for all processes of a submission that has `at_once` parallel runs.
 std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once);
 
-// The program of the machine that the work takes and that is not here: "go"; else empty.
+// Returns a tool that the submission needs and this host lacks, such as "go", or an empty string.
 std::string missing_for(const Lab& lab, const std::filesystem::path& work);
 
-// How a build is timed, and how what it leaves running is ended.
+// The time limit of a build, and the function that kills the processes that it leaves behind.
 struct BuildControl {
   TimeLimits limit = {std::chrono::minutes(3), std::chrono::minutes(3)};
   std::function<void()> clean_up = end_programs;
 };
 
-// `work`: a folder, or the one file. `folder` must exist. `group`: the folder of the control group
-// in which it runs; may be empty. Only the student's build is run; after it all children of this
-// process are ended. Throws EnvironmentError when files cannot be written.
+// Copies the submission `work`, a folder or a single file, into the existing `folder` and builds
+// it. `group` is the folder of its cgroup and may be empty. Only the student's build is run, and
+// afterwards all children of this process are killed. Throws EnvironmentError if files cannot be
+// written.
 HandedIn take_in(const Lab& lab, const std::filesystem::path& work,
                  const std::filesystem::path& folder, const std::string& group,
                  const BuildControl& control = {});

@@ -1,9 +1,9 @@
-// Keeps grades so that they need not be computed again: a class that was interrupted goes on, and a
-// changed lab grades the items that it changes.
+// Caches grades, so that an interrupted grading can resume, and a change to a lab regrades only the
+// items that it affects.
 //
-// An item's judgement is a function of its basis: the work, the program that grades, and what
-// lab.toml and the item's scripts say that can change a run. Titles, points, hints and mistakes are
-// no part of it. Cost: one look at every file of the work.
+// An item's result depends only on its basis, which is the cache key: the submission, the grader,
+// and the parts of lab.toml and of the item's scripts that can change a run. Titles, points, hints
+// and mistakes are not part of it. Cost: reads every file of the submission once.
 #pragma once
 
 #include <cstdint>
@@ -19,15 +19,15 @@ namespace faultrig {
 // FNV-1a, 64 bits (Fowler, Noll, Vo); `start` is the digest of what came before.
 std::uint64_t digest_of(std::string_view text, std::uint64_t start = 0xcbf29ce484222325);
 
-// A digest of all file names and contents. Earlier results are left out.
+// Returns a digest of a submission's file names and contents, leaving out earlier results.
 std::uint64_t digest_of_work(const std::filesystem::path& work);
 
-// Fills in `basis` of every item.
+// Sets the cache key, `basis`, of every item. `work` is the digest of the submission.
 void note_basis(Grade& grade, const Lab& lab, std::uint64_t work);
 
-// Takes over what `earlier` decided on the same basis, with points and words as they are now. An
-// item that time left with some of its seeds is graded again. The grade is complete when nothing is
-// left.
+// Copies the results from `earlier` whose basis is unchanged, with the current points, titles and
+// hints. An item that ran out of time before its last seed is not copied. Marks the grade complete
+// if no item is left.
 void keep_graded(Grade& grade, const Grade& earlier);
 
 }  // namespace faultrig

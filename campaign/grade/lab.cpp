@@ -24,9 +24,6 @@
 
 namespace faultrig {
 
-// The plan of an item: the tables of its lab, and over them its own. What is wrong is refused with
-// its place in lab.toml.
-
 using declared::plan_tables_of_labs;
 
 struct LabSchedule {

@@ -13,39 +13,38 @@
 
 namespace faultrig {
 
-// Labs on the disk: the shipped ones, and anybody's.
-
-// By shipped name, or by the path of its folder. Every plan is understood. Throws UsageError with
-// the nearest name, or with the place in a file of the lab.
+// Loads a shipped lab by name, or any lab by its folder, and validates all its plans. Throws
+// UsageError with the closest name, or with the location of a mistake.
 Lab find_lab(const std::string& name_or_folder);
 
-// What a program of that language needs beside it, without the example: paths below the folder of
-// the kit. Throws UsageError.
+// Returns the library files of a language's kit, relative to the kit's folder and without its
+// example. Throws UsageError.
 std::vector<std::filesystem::path> files_of_kit(const std::string& kit);
 
-// The files in Lua that plans name, as workload or among their rules; relative to the lab.
+// Returns the Lua files that the item's plans use as workloads or rules, relative to the lab.
 std::set<std::string> scripts_of(const LabItem& item);
+// Replaces the path of each such file in the plan with `renamed(path)`.
 void rename_scripts(RunPlan& plan, const std::function<std::string(const std::string&)>& renamed);
 
-// The item's plans with this program. Throws UsageError or EnvironmentError when the program does
-// not start, which is tried once in a process.
+// Creates the simulation runners for an item's plans and the program of this manifest. Throws
+// UsageError or EnvironmentError if the program does not start, which is tested once per process.
 ReadyItem ready_item(const LabItem& item, const std::string& manifest_file);
 
-// The target.toml by which a student's program is run. It lies beside the folder `work`.
-
-// A stepped program runs behind faultrig_confine, within `limits`. One with threads has a machine
-// for walls, and runs there as a user who cannot write what its run is graded by.
+// Returns the text of the target.toml that runs a submission; it belongs next to the folder `work`.
+// A simulated program runs under faultrig_confine, within `limits`. A multithreaded one is isolated
+// by a VM, where it runs as a user who cannot write the files that are used for grading.
 std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Confinement& limits);
 
-// The file that has the item's `arguments` in its command; without any, `manifest` itself.
+// Returns the path of the manifest whose command includes the item's `arguments`. If the item has
+// none, that is `manifest` itself.
 std::string manifest_of_item(const LabItem& item, const std::string& manifest);
 
-// The files that a student starts a lab with: the kit, the sheet, and a program that has an empty
-// handler for each of the lab's `requests`. The program comes from the kit's starter.in.
-
+// The file of a kit from which the starter program is generated.
 inline constexpr const char* starter_template = "starter.in";
 
-// File names and contents. Throws UsageError if the lab does not accept that kit.
+// Returns the names and contents of the files that a student starts with: the kit, the handout, and
+// a program with an empty handler for each of the lab's `requests`. Throws UsageError if the lab
+// does not accept that kit.
 std::map<std::string, std::string> starter_files(const Lab& lab, const std::string& kit);
 
 }  // namespace faultrig

@@ -1,7 +1,7 @@
-// A lab as one zip archive: for Gradescope, with a faultrig inside that needs nothing of the
-// machine but the languages of the lab, or for students.
+// Packs a lab into a zip archive for students or for Gradescope. The latter includes faultrig, and
+// needs only the lab's languages from the host:
 //
-//   setup.sh run_autograder   what Gradescope calls, once with a network and for every submission
+//   setup.sh run_autograder   called by Gradescope: once with a network, and once per submission
 //   faultrig/bin, lib, share  this program with its libraries, and the kits
 //   lab/                      lab.toml and hidden.toml
 #pragma once
@@ -13,13 +13,13 @@
 
 namespace faultrig {
 
-// The content of the archives. Throws EnvironmentError for a file that cannot be read.
+// Returns the bytes of the autograder archive. Throws EnvironmentError if a file cannot be read.
 std::string packed_for_gradescope(const Lab& lab);
-// Without hidden seeds, solutions and the grader itself.
+// Returns the bytes of the students' archive, which has no hidden seeds, solutions or grader.
 std::string packed_for_students(const Lab& lab);
 
-// Work that the lab takes and Gradescope cannot grade: no package of the lab has the program that
-// builds or runs it.
+// A form of submission that the lab accepts but Gradescope cannot grade, because none of the lab's
+// packages provides the `program` that builds or runs it.
 struct UngradedWork {
   std::string file;
   std::string program;

@@ -1,7 +1,7 @@
-// The folder in which a class is graded: the copies of its work, and all that is built of them.
+// The temporary folder in which a class's submissions are copied and built.
 //
-// Idea: whoever grades holds the lock of a file in it. A grader that was killed holds none, so the
-// next one, or `faultrig clean`, knows that nobody needs the folder any more.
+// The grader holds a lock on a file in it. A killed grader loses the lock, so the next one, or
+// `faultrig clean`, knows that the folder can be removed.
 #pragma once
 
 #include <filesystem>
@@ -24,7 +24,7 @@ class GradingFolder {
   Descriptor owner_;  // holds the lock
 };
 
-// Removes those of graders that are gone, and returns which they were.
+// Removes the folders of graders that no longer run, and returns their paths.
 std::vector<std::filesystem::path> remove_left_rooms();
 
 }  // namespace faultrig

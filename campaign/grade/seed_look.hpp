@@ -13,34 +13,32 @@
 
 namespace faultrig {
 
-// How the programs of students ended though no fault ended them.
-
+// The nodes of a run that exited although no fault killed them.
 struct NodeEnds {
-  bool any = false;  // also where a node could not be started
+  bool any = false;  // also true if a node could not be started
   std::set<EndCause> causes;
-  // What the machine said that did not confine the programs; empty when it did.
+  // The error if the host could not sandbox the programs; otherwise empty.
   std::string refusal;
-  std::string first;  // in words: "n1 exited unexpectedly: ..."; may be empty
-  std::string kind;   // of that one: "panic", "deadlock", "busy loop", "out of memory" ... or empty
+  std::string first;  // describes the first: "n1 exited unexpectedly: ..."; may be empty
+  std::string kind;  // its category: "panic", "deadlock", "busy loop", "out of memory" ... or empty
 };
 
 NodeEnds ends_of_nodes(const RunRecord& record);
 
-// What the confining program says in the name of the machine, in what programs printed; empty when
-// it says nothing.
+// Extracts from a program's output the error that the host could not set up the sandbox. Returns an
+// empty string if there is none.
 std::string refusal_of_machine(const std::string& output);
 
-// Whether a build or a program failed for lack of a module. The student may well have had it, so
-// the staff decide.
+// Returns whether a build or a program failed for lack of a module. The student may well have had
+// it, so the staff decide.
 bool lacks_module(const std::string& output);
 
-// Failures that are none of the guarantee: a node ended without a fault, or took too long.
+// The names of failures other than a violation of the item's guarantee.
 inline constexpr const char* node_ended = "a node ended by itself";
 inline constexpr const char* too_slow = "too slow";
 inline constexpr const char* floods = "floods the network";
 inline constexpr const char* forks_endlessly = "starts processes without end";
-// Reasons of items that were not run: after others that were too slow, and through no fault of the
-// work.
+// The reasons shown for items that were not run.
 inline constexpr const char* too_slow_before =
     "not run, because the program was too slow for the items above";
 inline constexpr const char* forked_before =
@@ -49,35 +47,38 @@ inline constexpr const char* not_judged =
     "not graded, so it has no points yet; this is not your fault, and the course staff can see the "
     "reason";
 
+// Counts the requests of one type and their responses.
 struct Answers {
   std::uint64_t asked = 0;
-  std::uint64_t answered = 0;  // with whatever but "ask somebody else"
-  std::uint64_t done = 0;      // of these, not declined
+  std::uint64_t answered = 0;  // got any response except a redirect
+  std::uint64_t done = 0;      // the answered ones that were not declined
 };
 
 struct SeedLook {
   std::uint64_t seed = 0;
-  std::string failure;          // by name; empty: none
-  bool may_be_machine = false;  // it took too long, or was killed: a busy machine does that as well
+  std::string failure;          // the name of the failure; empty if there is none
+  bool may_be_machine = false;  // it took too long or was killed, which a busy host can also cause
   bool is_unknown = false;
-  std::string unmet_wait;    // why its scenario did not come about; filled in by who ran it
-  std::string untried_rule;  // why one met nothing: "rule ... was not tried: no `voted` had term"
-  NodeEnds ends;             // where the machine refused something, the run says nothing
+  std::string unmet_wait;  // why its scenario did not occur; set by the caller of `look_at`
+  // why a rule never applied: "rule ... was not tried: no `voted` had term"
+  std::string untried_rule;
+  NodeEnds ends;                           // if the sandbox failed, the run is meaningless
   std::map<std::string, Answers> answers;  // by kind of operation
-  std::uint64_t messages = 0;              // between nodes; filled in by who ran it
-  std::uint64_t disk_bytes = 0;            // of the node with the most; the same
+  std::uint64_t messages = 0;              // messages between nodes; set by the caller
+  std::uint64_t disk_bytes = 0;            // the largest disk usage of a node; set by the caller
   std::string digest;
-  // By event that the item asks for: the nodes that logged it; filled in by who ran it.
+  // For each event that the item requires, the nodes that logged it; set by the caller.
   std::map<std::string, std::set<std::string>> logged;
 };
 
+// Summarizes a checked run for grading this item.
 SeedLook look_at(const JudgedRun& run, const LabItem& item);
 
-// The story of a run that failed the item: the verdicts that matter, each with its evidence.
-// `headline` gets it in one line.
+// Returns the explanation of a run that failed the item: the relevant verdicts with their evidence.
+// Sets `headline` to a one-line summary.
 std::string story_of_failure(const JudgedRun& run, std::string& headline);
 
-// The bytes in the fullest data folder of any node of a stored run.
+// Returns the size in bytes of the largest data folder of any node of a stored run.
 std::uint64_t fullest_disk_in(const std::filesystem::path& run, const RunRecord& record);
 
 }  // namespace faultrig

@@ -1,10 +1,10 @@
-// The lab's own solutions, by which it is tried before students see it: right ones lose no item,
-// and each wrong one loses those that it is meant to lose. solutions.toml:
+// The lab's own solutions, which test it before students see it. Correct ones must pass every item,
+// and each incorrect one must lose the items that it names. The keys of solutions.toml:
 //
 //   include                          a file with more solutions, which several labs share
-//   [[solution]] name folder loses   the work is in `folder` below solutions/, else in `name`
-//                replace by          a text of it, found once, and what stands there instead
-//   [[solution.change]] replace by     the same, where one is not enough
+//   [[solution]] name folder loses   its files are in `folder` below solutions/, else in `name`
+//                replace by          a text that occurs once in them, and its replacement
+//   [[solution.change]] replace by   further replacements
 #pragma once
 
 #include <filesystem>
@@ -25,29 +25,33 @@ struct TextChange {
 struct LabSolution {
   std::string name;
   std::string folder;
-  std::vector<TextChange> changes;  // none: the work as it is
-  std::vector<std::string> loses;   // ids of items, at least these; none: it is right
-  std::string file;                 // solutions.toml, or the one that it includes
+  std::vector<TextChange> changes;  // edits to apply to the folder's files; may be empty
+  // ids of items that it must lose, at least; empty if it is correct
+  std::vector<std::string> loses;
+  std::string file;  // solutions.toml, or the one that it includes
   int line = 0;
 };
 
-// `items`: the ids of the lab's. Throws UsageError with file, line and column.
+// Parses solutions.toml. `items` are the lab's item ids. Throws UsageError with file, line and
+// column.
 std::vector<LabSolution> read_solutions(std::string_view toml, const std::string& file,
                                         const std::vector<std::string>& items);
 
-// The content of its files, by name, with the changes made. Throws UsageError when a text is not
-// there exactly once.
+// One source file of a solution.
 struct WorkFile {
   std::string name;
   std::string text;
 };
+// Returns the files with the solution's changes applied. Throws UsageError unless each text to
+// replace occurs exactly once.
 std::vector<WorkFile> changed_files(const LabSolution& solution, std::vector<WorkFile> files);
 
-// What is wrong with the lab by these grades, a sentence each: an item that a right solution loses,
-// or that passes a wrong one. Empty: nothing.
+// Returns a sentence for each defect of the lab that the solutions' grades reveal, such as an item
+// that a correct solution loses or an incorrect one passes.
 std::vector<std::string> faults_of_lab(const std::vector<LabSolution>& solutions,
                                        const std::vector<Grade>& grades);
-// An item a line: its points, and which wrong solutions it finds.
+// Returns a table with a line for each item: its points, and the incorrect solutions that it
+// catches.
 std::string worth_of_items(const std::vector<LabSolution>& solutions,
                            const std::vector<Grade>& grades);
 

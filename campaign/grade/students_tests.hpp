@@ -14,26 +14,23 @@
 
 namespace faultrig {
 
-// Students' tests, graded by a planted bug: it is found when the tests fail with it for one seed at
-// least, and without it for none. So whoever cries wolf now and then finds nothing.
-
-// The students' tests on the target with the item's bug, and on the target as it should be.
+// Runs a student's tests against the target with the item's planted bug, and without it.
 struct TriedTests {
   std::unique_ptr<Runner> planted;
   std::unique_ptr<Runner> clean;
-  std::function<Validity(const JudgedRun&)> verdict;  // of the tests; invalid: they fail
+  std::function<Validity(const JudgedRun&)> verdict;  // invalid means that the tests failed
 };
 
+// Grades a student's tests. They find the bug if they fail with it for at least one seed, and never
+// fail without it, so tests that raise false alarms earn nothing.
 ItemGrade grade_tests(const LabItem& item, const TriedTests& tests,
                       const std::vector<std::uint64_t>& seeds, const ItemGrading& judging);
 
-// Tests that students hand in, made ready to be tried on a lab's target: a plan of theirs, or the
-// lab's plan graded by a model of theirs. Neither runs anything of theirs but the model, in Lua
-// without files or clocks.
-
-// The file that the lab asks for, in what was handed in; empty when it is not there.
+// Returns the submission's test file that the lab asks for, or an empty path if it is missing.
 std::filesystem::path file_of_tests(const Lab& lab, const std::filesystem::path& work);
-// Throws UsageError for what is wrong in it, with its place.
+// Prepares the tests in `file`: either the student's plan, or the student's model, which checks the
+// lab's plan. The model is the only student code that runs, in Lua without files or clocks. Throws
+// UsageError with the location of a mistake in the file.
 TriedTests ready_tests(const Lab& lab, const LabItem& item, const std::filesystem::path& file);
 
 }  // namespace faultrig

@@ -1,11 +1,11 @@
-// Work with threads, locks and sleeps of its own, which no simulation can step. Each of its runs is
-// a `faultrig run` in a deterministic VM, and is read back from its run folder.
+// Runs submissions that use their own threads, locks and sleeps, which the simulator cannot step.
+// Each run is a `faultrig run` in a deterministic VM, and is read back from its run folder.
 //
-// A machine takes another course when any byte in it is another one, names and times of files
-// included. So the work is kept in a place that depends on its content alone, and one function
-// starts the runs that grade and the run that shows a lost item.
+// A VM's execution changes if any byte in it does, including file names and times. So a
+// submission's path depends only on its content, and the same function starts both the grading runs
+// and the run that reproduces a lost item.
 //
-// Cost: some seconds of processor time a run, and a boot for each work.
+// Cost: a few CPU seconds per run, and one boot per submission.
 #pragma once
 
 #include <cstdint>
@@ -18,27 +18,28 @@
 
 namespace faultrig {
 
-// A run that this computer could not execute: nothing is known of the work.
+// Thrown if this host could not execute a run, which says nothing about the submission.
 struct RunRefused : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// The lab's first and last seeds, `machine_seeds` in all. The last ones are hidden.
+// Returns the lab's first and last seeds, `machine_seeds` in all. The last ones are hidden.
 std::vector<std::uint64_t> seeds_for_threads(const Lab& lab);
 
-// The plan of a simulation as a live run can follow it: its latency becomes the mean of that in
-// [sim], and nothing else of that table is left.
+// Converts a simulation's plan into one for real processes. Its latency becomes the mean latency of
+// [sim], and the rest of that table is dropped.
 RunPlan plan_for_threads(RunPlan plan, bool is_live);
 
 class ThreadedWork {
  public:
-  // `folder`: what take_in has filled. `lab` is borrowed. Throws EnvironmentError.
+  // `folder` was prepared by `take_in`. `lab` is borrowed. Throws EnvironmentError.
   ThreadedWork(const Lab& lab, const std::filesystem::path& folder);
 
-  // Its runs throw RunRefused, and need this object.
+  // Returns the item's runners. They may throw `RunRefused`, and this object must outlive them.
   ReadyItem ready(const LabItem& item) const;
 
-  // Leaves a run folder below `runs` and what was printed in `output`; returns the exit code.
+  // Runs one seed and returns the exit code. The run folder goes below `runs`, and the printed text
+  // into `output`.
   int run(const LabItem& item, std::uint64_t seed, const std::filesystem::path& runs,
           const std::filesystem::path& output) const;
 
@@ -46,8 +47,9 @@ class ThreadedWork {
   std::filesystem::path plan_file(const LabItem& item, std::uint64_t seed) const;
 
   const Lab& lab_;
-  std::filesystem::path scratch_;  // of run folders that nobody keeps
-  std::filesystem::path node_;     // what nodes see: manifest, work and the lab's scripts
+  std::filesystem::path scratch_;  // holds temporary run folders
+  // what nodes see: the manifest, the submission and the lab's scripts
+  std::filesystem::path node_;
 };
 
 }  // namespace faultrig

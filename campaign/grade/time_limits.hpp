@@ -1,5 +1,4 @@
-// Limits on the time that a student's program may take in a simulation, and the nodes that enforce
-// them.
+// Limits on the time, steps and messages of a student's program in a simulation.
 #pragma once
 
 #include <chrono>
@@ -14,46 +13,46 @@
 
 namespace faultrig {
 
-// When a simulated run of a student's program has taken too much: processor time, or time that it
-// slept away. What it waited for a processor is the machine's, so a busy or slow one fails nobody.
-
-// How the reason begins when a run has used up its CPU time.
+// The start of the message for a run that has used up its CPU time.
 inline constexpr const char* cpu_limit_reached = "the program worked for more than";
 
+// Limits on the time that a run's programs spend computing and sleeping. Waiting for a processor
+// does not count, so a busy or slow host fails nobody.
 struct TimeLimits {
   std::chrono::milliseconds with_work;
   std::chrono::milliseconds with_sleep;
+  // measures the programs; tests replace it
   std::function<ProgramTime()> processor = time_of_programs;
   std::function<std::chrono::nanoseconds()> clock = machine_time;
 };
 
-// `runs_at_once` share the time of the programs.
+// Returns the default limits. CPU time is measured for all programs together, so its limit grows
+// with the number of parallel runs.
 TimeLimits limits_for_programs(unsigned runs_at_once);
 
-// How much of its time limit a submission has used: its CPU time for each job. On a host that is
-// so busy that this passes `max_slowdown` times slower than real time, the wait counts too.
 inline constexpr int max_slowdown = 10;
+// Returns how much of its time limit a submission has used: its CPU time per job. On a host so busy
+// that this advances `max_slowdown` times slower than real time, the waiting counts too.
 std::chrono::nanoseconds charged_time(std::chrono::nanoseconds real, std::chrono::nanoseconds cpu,
                                       unsigned jobs);
 
-// Begins now. To be asked during the run: why it has to end, or nothing.
+// Starts timing a run. Poll the result during the run: it returns the limit that was exceeded, or
+// an empty string.
 std::function<std::string()> limit_on_run(const TimeLimits& limits);
 
-// Students' programs as nodes of a simulation that ends: virtual time stands still while a program
-// asks for one step after the other, so it would wait for ever for one that does so without end.
-
-// The same target, but a node that takes 20,000 steps within a millisecond ends, and says why. Both
-// live as long as the process.
+// Wraps a target so that a node exits with an error if it takes 20,000 steps within a virtual
+// millisecond. Such a node keeps virtual time from advancing, so the run would never end. The
+// target and its wrapper live as long as the process.
 const SimulatedTarget* guarded_target(const SimulatedTarget* target);
 
-// What such nodes have sent each other in all runs of the calling thread.
+// Returns how many messages such nodes have exchanged in all runs of the calling thread.
 std::uint64_t messages_in_this_thread();
-// The most bytes that the files of one of them had there, since the last call.
+// Returns the peak size in bytes of one such node's files in this thread, and resets it.
 std::uint64_t take_fullest_disk();
 
-// For a run that begins now in the calling thread, to be asked during it: why it has to end, or
-// nothing. It ends when its nodes have sent each other more than about so many megabytes of JSON,
-// where each message counts as 500 bytes at least. Unlike time, that is the same on every machine.
+// Starts counting the traffic of a run in the calling thread. Poll the result during the run: it
+// asks to stop once the nodes have exchanged about `max_mb` megabytes of JSON, counting at least
+// 500 bytes per message. Unlike a time limit, this is the same on every host.
 std::function<Stop()> limit_on_messages(int max_mb);
 
 }  // namespace faultrig

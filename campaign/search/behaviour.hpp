@@ -1,11 +1,12 @@
-// What a run was like, as a set of features: what followed what on a node and from node to node,
-// how a number stood to that of other nodes (two candidates of one term) and to what the node
-// itself had said before (a second vote of one term), and what was said under which faults.
+// Summarizes a run as a set of coverage features: which event followed which, on one node and
+// across nodes; how a logged number compared with those of other nodes (two candidates in one term)
+// and with the node's earlier ones (a second vote in one term); and which events occurred under
+// which faults.
 //
-// Two runs with the same features did much the same, whatever their times and values, so their
-// number says how much a search or a suite has covered. Source: the summaries of what happened
-// before what in Meng et al., "Greybox Fuzzing of Distributed Systems" (Mallory), CCS 2023; here
-// without a window, and with numbers. Cost: some 100 ns a note.
+// Two runs with the same features behaved much alike, whatever their times and values, so the
+// number of features measures the coverage of a search or a suite. Source: the happens-before
+// summaries of Meng et al., "Greybox Fuzzing of Distributed Systems" (Mallory), CCS 2023; here
+// without a window, and with numbers. Cost: about 100 ns per event.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,8 @@ namespace faultrig {
 
 using Feature = std::uint32_t;  // a hash
 
-// In the order in which they were seen, each once. What nodes say all the time counts for nothing.
+// Returns the run's distinct features in order of appearance. Events that nodes log constantly are
+// ignored.
 std::vector<Feature> behaviour_of(const RunNotes& notes, const std::vector<FaultRecord>& faults);
 
 }  // namespace faultrig

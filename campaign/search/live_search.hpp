@@ -33,8 +33,7 @@ namespace faultrig {
 
 class LiveSearch final : public Strategy {
  public:
-  // Is called whenever the report has changed, one call at a time, with the names of the findings
-  // that are new.
+  // Called whenever the report has changed, never concurrently, with the names of the new findings.
   using Progress = std::function<void(const LiveSearchReport&, const std::vector<std::string>&)>;
 
   // The runner and the variation are borrowed. The runner must allow several runs at once. Until
@@ -52,11 +51,12 @@ class LiveSearch final : public Strategy {
   bool learn(std::size_t index, const RunResult& result) override;
   std::string doubt() const override;
 
-  // From then on, new runs explore only if no finding needs shrinking. Those under way continue.
+  // After `deadline`, new runs explore only if no finding needs shrinking. Running ones continue.
   void prefer_shrinking_after(Cancellation deadline) { exploring_time_ = std::move(deadline); }
+  // Runs the search until its seeds are used up or it is cancelled, and returns its tally.
   Tally explore(CampaignOptions options);
 
-  // The first run has no faults. If it gets no request to the system, it is the only one.
+  // Returns the first, fault-free run if it could not get a request through, which ends the search.
   const std::optional<Trial>& failed_smoke_test() const { return failed_smoke_test_; }
   // These two may be called from any thread.
   bool has_findings() const;
@@ -65,11 +65,12 @@ class LiveSearch final : public Strategy {
   // Only tries to reproduce the findings, until that is done or cancelled. These runs may add
   // findings of their own.
   void shrink_findings(const CampaignOptions& options);
-  // Keeps the runs that the report names. It must be called even after an error.
+  // Returns the final report and stores the runs that it names. Call it even after an error.
   LiveSearchReport finish();
 
  private:
   enum class Phase { opening, probing, exploring, shrinking };
+  // Runs that share a warning, a symptom or a reason for being unknown.
   struct Group {
     std::uint64_t runs = 0;
     Trial example;

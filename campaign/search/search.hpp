@@ -1,8 +1,15 @@
 // `--search` on a deterministic backend: seeds, mixed with runs that stress the system more than
 // its plan does, and a count of the behaviour that they have covered (behaviour.hpp).
 //
-// Runs are chosen in batches of one size, so neither the number of threads nor their timing changes
-// what is tried. Cost: some percent of the runs.
+// A search opens with storms: short runs full of faults, the shortest first. Together they cost
+// less than one full run, and they find the easy bugs. After that most of the work goes to plain
+// seeds, so the bugs that those find take little longer. The rest goes to high load and slow
+// networks, which no plain seed has. The shares are fixed, because feedback from earlier runs did
+// not help on unseen bugs (docs/search.md).
+//
+// Runs are chosen in batches of a fixed size, and work is measured by what was simulated rather
+// than by a clock, so neither the number of threads nor their timing changes what is tried. Cost: a
+// few percent on top of the runs.
 #pragma once
 
 #include <array>
@@ -28,25 +35,17 @@
 
 namespace faultrig {
 
-// The tactics by which a search makes a run, and how it divides its work among them.
-//
-// A search opens with storms: short runs full of faults, the shortest first. Together they cost
-// less than one whole run, and they find the easy bugs. From then on most of the work goes to seeds
-// as they are, so that whatever these find takes little longer. The rest is for crowds of clients
-// and slow networks, which no seed has. The shares are fixed, because feedback from earlier runs
-// did not pay on unseen bugs (docs/search.md).
-//
-// Work is counted by what was simulated and not by a clock, so a search repeats. Cost: nothing.
-
+// One way of varying the plan, and the share of the search's work that it gets.
 struct SearchTactic {
-  double length = 1;  // as a part of the plan's duration
-  // Between these lies the longest latency; 0: as the plan has it.
+  double length = 1;  // as a fraction of the plan's duration
+  // The range from which the maximum latency is drawn; 0 keeps the plan's latency.
   std::chrono::milliseconds low{}, high{};
-  double share = 0;    // of the work after the opening
-  double load = 1;     // times as many requests as the plan has; above 1, as many clients as well
-  int injections = 0;  // faults of a storm; 0: those that the seed draws
+  double share = 0;    // its fraction of the work after the opening
+  double load = 1;     // multiplies the request rate and, if above 1, the number of clients
+  int injections = 0;  // the number of faults in a storm; 0 keeps the seed's own faults
 
-  // With the plan's load, a run of this length costs about as much: timers go on in any case.
+  // Returns the length of an equally expensive run at the plan's own load. It shrinks less than the
+  // load does, because timers fire regardless.
   double thinned_length() const { return load < 1 ? length * std::sqrt(load) : length; }
 };
 
@@ -62,17 +61,20 @@ inline constexpr std::array<SearchTactic, 9> search_tactics = {{
     {0.4, std::chrono::milliseconds(80), std::chrono::milliseconds(250), 0.03},
 }};
 
-// The ways of the first runs, as far as they are cheap.
+// The indexes in `search_tactics` for the first runs. They are used as long as they stay cheap.
 inline constexpr std::array<std::size_t, 5> opening_tactics = {1, 2, 3, 2, 4};
 
+// Schedules the tactics so that each gets its share of the work.
 class WorkShares {
  public:
-  // No run is shorter than this part of the plan's duration.
+  // No run is shorter than the fraction `shortest` of the plan's duration.
   explicit WorkShares(double shortest = 0) : shortest_(shortest) {}
 
-  // Whose turn it is. Such a run counts as an average one until its work is known.
+  // Returns the index of the next run's tactic. The run is charged the average until `note` is
+  // called.
   std::size_t next();
-  void note(std::size_t way, double work);  // of a run that has ended; above 0
+  // Records the work, which must be positive, of a finished run of that tactic.
+  void note(std::size_t way, double work);
 
  private:
   struct Account {
@@ -84,58 +86,58 @@ class WorkShares {
   std::size_t next_by_share() const;
 
   double shortest_;
-  std::size_t opened_ = 0;     // runs of the opening
-  double opening_length_ = 0;  // of all of them
+  std::size_t opened_ = 0;     // opening runs so far
+  double opening_length_ = 0;  // their total length
   std::array<Account, search_tactics.size()> accounts_{};
 };
 
-// One run as a search asks for it: a seed, perhaps with a slower network, a shorter run, another
-// load or a storm of faults. All of it has a place in a plan, from which the run can be repeated,
-// shrunk and explained.
-
+// How one run of a search differs from the plan: its seed, and perhaps a slower network, a shorter
+// duration, another load or a storm of faults. All of it can be written into a plan, so the run can
+// be reproduced, shrunk and explained.
 struct RunVariant {
   std::uint64_t seed = 0;
-  std::optional<std::chrono::milliseconds> duration;  // where it is shorter than the plan's
-  std::optional<std::chrono::milliseconds> latency;   // of the slowest messages
-  std::optional<std::chrono::milliseconds> first;     // about when faults begin
-  std::vector<Options> faults;                        // none: drawn from the seed
-  double load = 1;                                    // as in SearchTactic
+  std::optional<std::chrono::milliseconds> duration;  // set if it is shorter than the plan's
+  std::optional<std::chrono::milliseconds> latency;   // the maximum message latency
+  std::optional<std::chrono::milliseconds> first;     // roughly when the first fault starts
+  std::vector<Options> faults;  // a nemesis script; if empty, faults are drawn from the seed
+  double load = 1;              // as in SearchTactic
 
   bool is_seed_alone() const {
     return !duration && !latency && !first && faults.empty() && load == 1;
   }
 };
 
-// What the ground of a search can do.
+// The variations that a plan and its backend allow.
 struct VariantOptions {
-  std::chrono::milliseconds shortest_run{5'000};  // that is worth starting
+  std::chrono::milliseconds shortest_run{5'000};  // shorter runs are not worth starting
   std::chrono::milliseconds shortest_storm{0};    // 0: nodes are too slow to start for storms
-  bool takes_loads = false;  // another load costs little, and breaks nothing that is promised
-  // For each family of the plan, a fault that it might have drawn, with all but its time decided.
+  bool takes_loads = false;  // whether changing the load is cheap and invalidates no check
+  // For each fault family of the plan, a function that draws a fault, complete except for its time.
   std::vector<std::function<FaultOrder(Random&)>> draw_by_family;
-  // Writes into a plan; empty where the network must stay as it is.
+  // Sets the latency in a plan; empty if the network must not be changed.
   std::function<void(std::chrono::milliseconds latency, RunPlan&)> slow_down;
 };
 
-// In a slower network or a shorter run nobody asks that clients are served in time, and limits on
-// latency and errors hold for seeds as they are alone.
+// Returns the plan `asked` with the variant applied. A slower network or a shorter run turns off
+// the progress check, and any change but the seed turns off the limits on latency and errors.
 RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantOptions& means);
 
+// Draws a random variant of the plan according to the tactic.
 RunVariant fresh_variant(const RunPlan& asked, const SearchTactic& way, std::uint64_t seed,
                          const VariantOptions& means, Random random);
 
-// What a search may change in the runs of a plan, which depends on the plan and on the backend.
-
+// What a search knows about the system and may change in its runs.
 struct SearchContext {
   VariantOptions means;
-  std::string leader_event;                  // of the system; may be empty
-  std::vector<std::string> expected_events;  // that it is known to log, for what was never seen
+  std::string leader_event;  // the event that a new leader logs; may be empty
+  // events that the system can log, to report those never seen
+  std::vector<std::string> expected_events;
 };
 
-// Borrows the runner's experiment.
+// Returns the context for the runner's experiment, which it borrows.
 SearchContext search_context(const Runner& runner);
 
-// Requires a deterministic backend.
+// The strategy of `--search`. Requires a deterministic backend.
 class SearchStrategy : public Strategy {
  public:
   // It makes as many runs as `seeds` has, and its unchanged runs take these seeds in turn. The
@@ -146,22 +148,22 @@ class SearchStrategy : public Strategy {
   std::vector<RunRequest> next_batch(Tally& tally) override;
   RunRole inspect(std::size_t index, Trial& trial) override;
   bool learn(std::size_t index, const RunResult& result) override;
-  // Where a run showed that the program is not deterministic, which ends the search.
+  // Reports a run that showed the program to be nondeterministic, which ends the search.
   std::string doubt() const override { return difference_; }
 
-  // How many features of behaviour were known after each run.
+  // Returns the cumulative number of coverage features after each run.
   const std::vector<std::uint64_t>& behaviours() const { return behaviours_; }
-  std::uint64_t seen_once() const;  // features that a single run has shown
+  std::uint64_t seen_once() const;  // the number of features that exactly one run has shown
   const Sightings& sightings() const { return sightings_; }
 
  private:
   // A run of the current batch, and what it has shown once it has ended.
   struct SearchedRun {
-    std::size_t way = 0;
+    std::size_t way = 0;  // its index in `search_tactics`
     std::vector<FaultRecord> faults;
     NoteTaker notes;
     std::vector<std::pair<Time, Time>> waits;
-    double work = 1;  // what it cost, in any unit but time
+    double work = 1;  // its cost, in a unit that does not depend on real time
     std::string difference;
   };
 

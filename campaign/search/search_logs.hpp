@@ -16,11 +16,13 @@
 
 namespace faultrig {
 
+// Counts the distinct tracebacks in the logs of a search's runs.
 class TracebackTally {
  public:
   void add(const Trial& trial);
-  // Folders are given relative to `search_folder`.
+  // Returns them, the most suspicious first, with folders relative to `search_folder`.
   std::vector<SearchTraceback> ranked(const std::filesystem::path& search_folder) const;
+  // Stores the folders of the example runs.
   void keep_examples(Runner& runner) const;
 
  private:
@@ -32,7 +34,7 @@ class TracebackTally {
   std::map<std::string, Entry> entries_;  // by Crash::identity
 };
 
-// The error lines that no run without faults has logged.
+// Does the same for the error lines that no fault-free run has logged.
 class ErrorLineTally {
  public:
   void add(const Trial& trial);

@@ -26,11 +26,11 @@ class SearchSpeed {
   SearchSpeed(const Trial& normal, std::optional<int> given, bool wants_stalls,
               Duration restart = {});
 
-  // Nothing once the choice is made.
+  // Returns the settings to try next, or nothing once the speed is chosen.
   std::optional<Probe> next_probe() const;
   void learn_from_probe(const Trial& probe);
   void learn_from_run(const RunRecord& record);
-  // Returns to normal speed after this unconfirmed finding. False if the speed was given.
+  // Goes back to normal speed after this unconfirmed finding. Returns false if the speed is fixed.
   bool distrust_fast_clocks(const Finding& finding);
 
   int speed() const { return speed_; }
@@ -50,11 +50,11 @@ class SearchSpeed {
   int speed_ = 1;
   bool allows_stalls_ = false;
   std::deque<Probe> probes_;
-  std::deque<bool> starved_;  // for each of the latest runs at this speed
+  std::deque<bool> starved_;  // for each recent run at this speed, whether it was short of CPU
   std::string obstacle_, note_;
 };
 
-// Warnings that begin alike, apart from numbers, are of one kind.
+// Returns a key for grouping warnings: those that begin alike, apart from numbers, get the same.
 std::string kind_of_warning(std::string warning);
 
 }  // namespace faultrig

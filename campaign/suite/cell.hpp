@@ -1,8 +1,8 @@
-// One experiment of a suite: what is run, what is expected of it, and the name it keeps.
+// A cell is one entry of a suite's test matrix: what to run, the expected result, and a stable id.
 //
-// The id says what was chosen for the cell and nothing of its place in the file, so that adding
-// cells renames none: "raft_kv/register/partition,kill/sim/nodes=3/seed=7". Results of two suites,
-// shards and test reports are joined by it. It shows a secret as ***.
+// The id lists the cell's parameters and does not depend on its position in the file, so adding
+// cells renames none: "raft_kv/register/partition,kill/sim/nodes=3/seed=7". The results of suites,
+// shards and test reports are matched by it. It shows a secret as ***.
 #pragma once
 
 #include <chrono>
@@ -19,18 +19,19 @@
 
 namespace faultrig {
 
-// What a run has to show at least; 0: not asked. A pass below that is no pass.
+// The minimum activity that a run needs in order to pass; 0 means no minimum.
 struct Floors {
-  std::uint64_t operations = 0;            // that succeeded
-  std::uint64_t faults = 0;                // that took effect
-  std::uint64_t updates_under_faults = 0;  // that succeeded while a fault was active
+  std::uint64_t operations = 0;            // successful operations
+  std::uint64_t faults = 0;                // faults that took effect
+  std::uint64_t updates_under_faults = 0;  // updates that succeeded while a fault was active
   friend bool operator==(const Floors&, const Floors&) = default;
 };
 
+// The result that a suite expects of a cell.
 struct Expectation {
-  bool is_anomaly = false;  // strict: a cell that does not show it fails
-  std::string anomaly;      // which one, by words of its name; empty: any
-  std::string quarantine;   // the reason for which the cell does not gate; empty: it does
+  bool is_anomaly = false;  // if set, the cell fails unless it shows an anomaly
+  std::string anomaly;      // a part of the expected anomaly's name; empty: any
+  std::string quarantine;   // if not empty, why the cell's result cannot fail the suite
   std::string until;        // last day of the quarantine, "2027-03-01"; empty: without end
   Floors floors;
   std::uint64_t attempts = 1;  // seeds that are tried until one shows the anomaly
@@ -47,34 +48,34 @@ struct Cell {
   std::string options;                        // as the id shows them: "nodes=3,rate=50"
   std::map<std::string, std::string> fields;  // flags of `faultrig run` and their values
   std::vector<std::string> bugs;
-  std::vector<Secret> settings;       // of --set; any of them may contain a password
+  std::vector<Secret> settings;       // arguments of --set; any of them may contain a password
   std::optional<std::uint64_t> seed;  // empty: a fresh one each time the suite runs
-  std::uint64_t round = 0;  // its place among the seeds of its combination; low ones are run first
+  std::uint64_t round = 0;     // its index among the seeds of its combination; low ones run first
   bool is_regression = false;  // its seed failed once, and is run before all others
-  bool comes_first = false;    // for that reason, or since it failed the last time
+  bool comes_first = false;    // it is a regression seed, or it failed last time
   Expectation expectation;
 };
 
-// The id of a cell whose other members are set. `seed_name` is "7", or "fresh1" for a fresh one.
+// Returns the id of a cell whose other members are set. `seed_name` is "7", or "fresh1" for a fresh
+// seed.
 std::string id_of(const Cell& cell, std::string_view seed_name);
 
 // Whether the id contains the pattern, in which * stands for any text.
 bool matches(std::string_view id, std::string_view pattern);
 
-// The seed of a cell that has none of its own, as short as one that a person types.
+// Derives a seed, short enough to type, for a cell that has no fixed one.
 std::uint64_t fresh_seed(std::uint64_t suite_seed, std::string_view id);
 
-// A cell of a suite that is ready to run, in another process or by a runner of this one.
-
-// The pointers are shared by all seeds of a combination.
+// A resolved cell, ready to run as a command or on a runner. All seeds of a combination share the
+// pointers.
 struct PlannedCell {
   Cell cell;
-  std::uint64_t seed = 0;             // with which it is run
+  std::uint64_t seed = 0;
   BackendTraits backend = {};         // as resolved
-  std::chrono::milliseconds usual{};  // what a run takes at least; 0 for a simulation
+  std::chrono::milliseconds usual{};  // the minimum duration of its run; 0 for a simulation
   // `faultrig run` with the flags of the cell, except for --seed and --runs.
   std::shared_ptr<const std::vector<std::string>> command = {};
-  // Null unless copies of this process can make the runs, which is much faster than the command.
+  // Null unless forked workers can execute the run, which is much faster than the command.
   std::shared_ptr<Runner> runner = {};
 };
 

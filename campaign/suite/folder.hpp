@@ -1,12 +1,12 @@
-// What one run of a suite leaves: `suites/NNNN-name/` with
+// The output folder of one execution of a suite, `suites/NNNN-name/`:
 //
-//   journal.jsonl  a head, then a line for each cell that has finished; kept until suite.json is
-//   cells/NAME/    output.txt and run folders of a cell; removed where it passed
-//   cells/copy-N.* results of simulated cells, and what their process printed; until in the journal
+//   journal.jsonl  a header and a line for each finished cell, until suite.json is written
+//   cells/NAME/    output.txt and run folders of a cell; removed if it passed
+//   cells/copy-N.* the results and output of a simulation worker, until they are in the journal
 //   suite.json ... the reports
 //
-// A cell that has finished survives our death: its line is in the journal or in the results of a
-// copy, or its run folder holds a verdict. A folder belongs to one process at a time.
+// A finished cell survives if faultrig is killed: its result is in the journal, in a worker's file
+// or in its run folder. Only one process uses a folder at a time.
 #pragma once
 
 #include <chrono>
@@ -24,53 +24,54 @@
 
 namespace faultrig {
 
-// What must be equal for results to go together, and what a resumed run takes over.
+// The first line of a journal. A suite can be resumed only if the first four fields match, and it
+// then inherits the others.
 struct JournalHead {
   std::string digest, version, shard, selection;
   std::string started_at;
   std::uint64_t seed = 0;
-  std::string build = {};  // of the faultrig that began the suite
+  std::string build = {};  // the build of faultrig that started the suite
 };
 
-// Makes a folder ours as long as the result is open; nothing where somebody else has it for longer
-// than `timeout` (live/host/folder_lock.hpp).
+// Locks a folder for as long as the returned descriptor is open. Returns nothing if another process
+// holds the lock for longer than `timeout` (live/host/folder_lock.hpp).
 using LockFolder = std::function<std::optional<Descriptor>(const std::filesystem::path& folder,
                                                            std::chrono::milliseconds timeout)>;
 
 class SuiteFolder {
  public:
-  // A new folder below `root`.
+  // Creates and locks a new folder below `root`.
   static SuiteFolder create(const std::filesystem::path& root, const std::string& name,
                             const JournalHead& head, const LockFolder& lock_folder);
-  // The newest unfinished one whose head agrees in digest, version, shard and selection, and that
-  // nobody works in.
+  // Opens the newest unfinished, unlocked folder with the same digest, version, shard and
+  // selection. Returns nothing if there is none.
   static std::optional<SuiteFolder> resume(const std::filesystem::path& root,
                                            const std::string& name, const JournalHead& head,
                                            const LockFolder& lock_folder);
 
   const std::filesystem::path& path() const { return path_; }
   const JournalHead& head() const { return head_; }
-  // Results of before, by the id of the cell. What the machine refused is run again.
+  // Returns the recorded results by cell id. On resuming, environment errors are left out, so that
+  // those cells run again.
   const std::map<std::string, CellResult>& finished() const { return finished_; }
-  // Whether somebody worked here before us.
   bool is_resumed() const { return is_resumed_; }
-  // Where the runs of a cell go, which may not be there.
+  // Returns the folder for a cell's runs, which may not exist yet.
   std::filesystem::path runs_of(const std::string& id) const;
-  // The same, made when missing.
+  // Returns the same folder, and creates it if necessary.
   std::filesystem::path make_runs_of(const std::string& id) const;
-  // Where the next copy that simulates has its files: a path without their extension.
+  // Returns the path, without an extension, for the files of the next simulation worker.
   std::filesystem::path next_copy();
-  // Whether this copy may keep a run folder as an example of `problem`, of which all copies
-  // together keep `most`. What was taken is not given back.
+  // Claims one of `most` slots for keeping a run folder as an example of `problem`. Returns false
+  // if none is left. All workers share the slots, which are never released.
   bool take_example(const std::string& problem, int most) const;
-  // Those of copies that a killed suite had.
+  // Returns the result files that the workers of a killed suite left behind.
   std::vector<std::filesystem::path> results_left_behind() const;
   void forget_what_copies_left() const;
-  // Whether the run folder of a cell that fails still fits on the disk.
+  // Returns whether the disk has space for the run folder of a failed cell.
   bool has_room() const;
-  // Keeps a result before anything else is done.
+  // Appends a result to the journal immediately.
   void add(const CellResult& result);
-  // There is a suite.json: nothing is left to resume.
+  // Marks the suite as finished, so that it cannot be resumed. Call it once suite.json is written.
   void close();
 
  private:
@@ -85,12 +86,12 @@ class SuiteFolder {
   int copies_ = 0;
 };
 
-// The folders of finished runs of this suite, the newest first.
+// Returns the folders of this suite's finished executions, the newest first.
 std::vector<std::filesystem::path> finished_folders(const std::filesystem::path& root,
                                                     const std::string& name);
-// Whether --resume may go on in this folder.
+// Returns whether the folder has a journal from which --resume can continue.
 bool may_go_on(const std::filesystem::path& folder);
-// Whether it is the folder of a suite that was killed, so that it has no results yet.
+// Returns whether the folder belongs to a suite that was killed before it wrote its results.
 bool is_unfinished(const std::filesystem::path& folder);
 
 }  // namespace faultrig

@@ -15,16 +15,16 @@
 
 namespace faultrig {
 
-// Adds a cell for each seed whose combination the suite has; the others wait for it to come back.
+// Adds a cell for each seed in `toml` whose combination is in the suite, and ignores the others.
 // Throws UsageError.
 void add_regression_seeds(std::string_view toml, const std::string& file, Suite& suite);
 
-// What is to be appended to seeds.toml, whose content is `toml`: the simulated cells with an
-// anomaly whose seeds are not in it. Empty when there are none.
+// Returns the text to append to seeds.toml, whose content is `toml`: an entry for each simulated
+// cell with an anomaly whose seed is not listed yet.
 std::string new_regression_seeds(std::string_view toml, const std::string& file,
                                  const SuiteResults& results);
 
-// A warning for each kept seed that ran in another VM image than the one that it failed in.
+// Returns a warning for each listed seed that ran in another VM image than the one it failed in.
 std::vector<std::string> changed_image_warnings(std::string_view toml, const std::string& file,
                                                 const SuiteResults& results);
 

@@ -1,5 +1,5 @@
-// The results of a suite: one for each cell, merged across shards, and the gate's verdict on them
-// all.
+// The results of a suite: one for each cell, merged across shards, and the verdict of the gate,
+// which decides whether a CI build passes.
 #pragma once
 
 #include <string>
@@ -11,36 +11,28 @@
 
 namespace faultrig {
 
-// The outcome of a suite: a result for each of its cells, and the one answer of the gate.
-
-// `cells`: those that were to run. What has no result in the folder was not run, since
-// `interruption` came or, where that is empty, the budget ended.
+// Collects the results of the selected `cells` from the folder. A cell without a result counts as
+// not run, because of `interruption` or, if that is empty, because the budget ran out.
 SuiteResults results_of(const Suite& suite, const SuiteFolder& folder,
                         const std::vector<Cell>& cells, const std::string& interruption);
 
-// The gate: from the results of all cells to the one answer that a build goes by.
-
-// The standing that decides: the worst of those that the gate does not let pass.
+// Returns the worst status among the cells that fail the gate, or `passed` if none does.
 Standing gated_standing(const SuiteResults& results);
 
-// A code of experiment/exit_code.hpp, as a number for results. A suite of which no cell was run is
+// Returns the suite's exit code (experiment/exit_code.hpp). A suite in which no cell ran is
 // unknown.
 int exit_code_of(const SuiteResults& results);
 
-// Results of shards put together. The order and the grouping in which that is done make no
-// difference, and giving one file twice does no harm.
-//
-// Cost: linear in the cells, and a logarithm for sorting.
-
-// Throws UsageError where two are of different suites, selections or releases. `names` are those of
-// the files, for the message.
+// Throws UsageError if the parts come from different suites, selections or releases. `names` are
+// their file names, for the message.
 void refuse_unlike(const std::vector<SuiteResults>& parts, const std::vector<std::string>& names);
 
-// A cell that is in several parts keeps its worst result; one that was run wins over one that was
-// not. `parts` are alike, and at least one.
+// Merges the results of shards. Requires at least one part, and that `refuse_unlike` accepts them.
+// A cell in several parts keeps its worst result, and any result replaces "not run". Order,
+// grouping and duplicates make no difference. Cost: O(n log n) in the cells.
 SuiteResults merged(std::vector<SuiteResults> parts);
 
-// "hash:3/4": what belongs to the shards that are there, and is not. Empty for a whole suite.
+// Returns the shards, such as "hash:3/4", that the results lack; none if the suite is complete.
 std::vector<std::string> missing_shards(const SuiteResults& results);
 
 }  // namespace faultrig

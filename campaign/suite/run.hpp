@@ -1,9 +1,9 @@
 // Runs the cells of a suite, as many at a time as the host can handle, and keeps their results.
 //
-// A live cell counts for two cores, a simulated one for one: nodes that wait for a processor look
-// like nodes that fail. Where a live cell is next and has no room, cells that would take its place
-// wait; beside a running one, simulations fill what is left. Hosts reached by ssh serve one cell.
-// Simulated cells share processes, one a core (simulation.hpp).
+// A live cell counts as two cores and a simulated one as one, because nodes that wait for a
+// processor look like failed nodes. If the next cell is live and does not fit, the cells that would
+// take its cores wait. While it runs, simulations use the remaining cores. Hosts reached by ssh run
+// one cell at a time. Simulated cells share forked workers, one per core (simulation.hpp).
 #pragma once
 
 #include <chrono>
@@ -24,10 +24,10 @@ namespace faultrig {
 
 struct SuiteRunOptions {
   unsigned cores = 1;
-  // By machine_time(): when what still runs is asked to end, and counts as not run.
+  // The `machine_time` at which running cells are stopped and counted as not run.
   std::optional<std::chrono::nanoseconds> deadline;
-  bool keeps_all = false;  // run folders of cells that passed as well
-  std::string today;
+  bool keeps_all = false;  // also keep the run folders of cells that passed
+  std::string today;       // the date for quarantines: "2027-03-01"
   Cancellation cancellation;
   // Both may be empty. `progress` is called now and then, with the cell that has run the longest.
   std::function<void(const CellResult&)> on_result;
@@ -36,31 +36,32 @@ struct SuiteRunOptions {
 
 class SuiteRun {
  public:
-  // Cells are started in this order. All must outlive this.
+  // Cells start in the given order. All arguments must outlive this object.
   SuiteRun(SuiteFolder& folder, const std::vector<PlannedCell>& cells,
            const SuiteRunOptions& options);
-  // To the end of all cells, of the budget, or an interruption. What has no result in the folder
-  // then was not run. Throws EnvironmentError where results cannot be kept.
+  // Runs until all cells are done, the budget ends or it is interrupted. A cell without a result in
+  // the folder has then not run. Throws EnvironmentError if results cannot be written.
   void run();
 
  private:
+  // A child process that runs one cell, or a simulation worker.
   struct Started {
     unsigned cores = 0;
     bool is_live = false;
     bool is_stopped = false;  // we asked it to end
     std::chrono::nanoseconds at{};
     std::chrono::nanoseconds took{};            // once it has ended
-    std::shared_ptr<SimulatingCopy> copy = {};  // of a process that simulates
+    std::shared_ptr<SimulatingCopy> copy = {};  // null unless it is a simulation worker
   };
 
-  // What came of a cell so far.
+  // The attempts at one cell so far.
   struct Tries {
     int started = 0;
-    int refused = 0;           // by the machine
-    std::uint64_t missed = 0;  // seeds that did not show the anomaly
+    int refused = 0;           // attempts that ended in an environment error
+    std::uint64_t missed = 0;  // seeds that did not show the expected anomaly
   };
 
-  // Results that a killed suite had not written into its journal.
+  // Recovers the results that a killed suite had not yet written to its journal.
   void take_left_behind();
   void start_what_fits();
   bool has_time_for(const PlannedCell& cell) const;
@@ -68,14 +69,14 @@ class SuiteRun {
   bool fits(const PlannedCell& cell) const;
   bool is_live_running() const;
   PlannedCell next_try(std::size_t number) const;
-  // False when a killed suite had finished it.
+  // Counts an attempt. Returns false if the cell had finished before the suite was resumed.
   bool begin(std::size_t number);
   void start(std::size_t number);
   bool is_simulated_here(std::size_t number) const;
-  // Whether another copy should take of simulated_ before the cell at waiting_[place - 1] starts.
+  // Returns whether to start another worker for `simulated_` before the cell `waiting_[place - 1]`.
   bool has_work_for_copy(std::size_t place) const;
-  // Takes that cell, which has begun, and simulated ones behind it out of waiting_; returns the
-  // place behind them.
+  // Fills `simulated_` with cell `number`, which has begun, and the simulated cells that follow it
+  // in `waiting_`. Returns the position in `waiting_` from which to continue.
   std::size_t gather_simulated(std::size_t number, std::size_t place);
   void start_copy();
   void wait_again(std::size_t number);
@@ -83,16 +84,16 @@ class SuiteRun {
   void take_copy(const ChildProcesses::Ended& ended, Started& started);
   void take_results_of(SimulatingCopy& copy);
   void take_cell(std::size_t number, const EndedRun& ended, bool is_stopped);
-  // The run came to its end.
+  // Handles the result of a run that was completed.
   void take_result(CellResult result, std::size_t number);
   void keep(CellResult result, std::size_t number);
-  // Whether it missed an anomaly that another seed may show.
+  // Returns whether the cell missed an expected anomaly and has seeds left to try.
   bool has_more_seeds(const CellResult& result, std::size_t number) const;
-  // The result is assessed.
+  // Returns whether to keep the run folder. Requires that `assess` was called on the result.
   bool deserves_folder(const CellResult& result) const;
   void stop_if_asked();
   void stop_all();
-  // Copies end after the cells that they are at.
+  // Moves unclaimed simulated cells back to `waiting_`, so workers exit after their current cell.
   void call_back_simulations();
   std::string longest_running() const;
 
@@ -100,15 +101,15 @@ class SuiteRun {
   const std::vector<PlannedCell>& cells_;
   const SuiteRunOptions& options_;
   ChildProcesses processes_;
-  std::map<std::string_view, std::size_t> numbers_;  // by id
-  std::vector<std::size_t> waiting_;                 // the next one last
-  std::optional<SeedWorth> worth_;           // where a budget may end before all cells are run
-  std::optional<SimulatedCells> simulated_;  // begun, and waiting for a copy to take them
-  std::size_t copies_for_them_ = 0;
+  std::map<std::string_view, std::size_t> numbers_;  // each cell's index in `cells_`, by id
+  std::vector<std::size_t> waiting_;         // cells that have not started; the next one is last
+  std::optional<SeedWorth> worth_;           // set if the budget may end before all cells have run
+  std::optional<SimulatedCells> simulated_;  // the queue from which workers take cells
+  std::size_t copies_for_them_ = 0;          // workers started for the current queue
   std::size_t copies_ = 0;
-  std::map<std::size_t, Started> started_;  // by cell; copies have the numbers behind them
+  std::map<std::size_t, Started> started_;  // by cell index; workers have higher numbers
   std::map<std::size_t, Tries> tries_;
-  std::map<std::string, int> examples_;  // kept run folders, by what they show
+  std::map<std::string, int> examples_;  // the number of kept run folders for each problem
   bool is_stopping_ = false;
 };
 

@@ -1,10 +1,9 @@
-// Simulated cells of a suite, executed in copies of the suite's process (ChildProcesses), which
-// have loaded and understood everything already.
+// Runs the simulated cells of a suite in forked workers (ChildProcesses), which inherit the loaded
+// and resolved plans.
 //
-// A cell costs what it costs in a campaign: its result is a line in a file of its copy. Where
-// somebody wants the run folder of `faultrig run`, that is there first. A copy costs as much as
-// several small runs, most of it for memory that it touches first, so each takes cells until none
-// is left.
+// A cell costs no more than a run of a campaign, because its result is just a line in its worker's
+// file. If a run folder is wanted, it is written before that line. Forking costs as much as several
+// small runs, mostly in page faults, so each worker takes cells until none is left.
 #pragma once
 
 #include <array>
@@ -25,67 +24,67 @@
 
 namespace faultrig {
 
-// What another seed of each simulated combination is worth, by what its last runs have shown: one
-// whose runs show no new behaviour any more (campaign/search/behaviour.hpp) can wait.
-//
-// Shared with the copies that simulate. Cost: a megabyte, and a bit a feature; features that share
-// a bit count as one.
-
+// Estimates how useful another seed of each simulated combination would be. A combination whose
+// recent runs added no coverage (campaign/search/behaviour.hpp) can wait. The state is shared with
+// the workers. Cost: a megabyte, with one bit per feature; features that collide count as one.
 class SeedWorth {
  public:
   static constexpr std::size_t ranks = 3;
 
-  // Cells are known by their places in this list, which is borrowed. Throws EnvironmentError.
+  // Cells are identified by their index in `cells`, which is borrowed. Throws EnvironmentError.
   explicit SeedWorth(const std::vector<PlannedCell>& cells);
 
+  // Records the coverage features of a cell's run.
   void note(std::size_t cell, const std::vector<std::uint32_t>& behaviour) const;
-  // The rank by the last eight runs of its combination. 0: half or more showed something new, or
-  // the cell is to come first anyway; 1: some did; 2: none did.
+  // Returns a cell's priority from the last eight runs of its combination: 0 if at least half added
+  // coverage or the cell comes first anyway, 1 if some did, and 2 if none did.
   std::size_t rank_of(std::size_t cell) const;
 
  private:
   struct Shared {
     std::array<std::atomic<std::uint64_t>, std::size_t{1} << 17> seen;
-    std::array<std::atomic<std::uint8_t>, max_cells> dull;  // by combination: a bit a run
+    // For each combination, a bit for each recent run that added no coverage.
+    std::array<std::atomic<std::uint8_t>, max_cells> dull;
   };
   const std::vector<PlannedCell>& cells_;
   std::vector<std::size_t> combinations_;  // by cell
   SharedWithCopies<Shared> shared_;
 };
 
-// Cells by the caller's numbers, from which all copies take. Each is taken once: in their order,
-// or, where their worth is known, in one pass through them for each of its ranks.
+// A queue of cell numbers that all workers share. Each cell is taken once: in order or, if
+// priorities are known, in one pass for each rank.
 class SimulatedCells {
  public:
-  // `worth` is borrowed and may be nullptr. Throws EnvironmentError where there is no memory to
-  // share.
+  // `worth` is borrowed and may be nullptr. Throws EnvironmentError if shared memory is
+  // unavailable.
   SimulatedCells(std::vector<std::size_t> numbers, const SeedWorth* worth);
 
   std::size_t size() const { return numbers_.size(); }
   const SeedWorth* worth() const { return worth_; }
-  // Where take() goes on, if nobody comes first; the last cell in later passes; nothing behind
-  // them.
+  // Peeks at the cell that `take` would consider next. In later passes it returns the last cell,
+  // and after all passes nothing.
   std::optional<std::size_t> next() const;
+  // Claims the next cell, or returns nothing if none is left.
   std::optional<std::size_t> take() const;
-  // All that are left.
+  // Claims all remaining cells.
   std::vector<std::size_t> take_all() const;
 
  private:
   struct Shared {
-    std::atomic<std::size_t> looked{0};  // at so many places in all passes, or more
+    std::atomic<std::size_t> looked{0};  // positions visited in all passes; may overshoot the end
   };
   struct Claims {
-    std::array<std::atomic<bool>, max_cells> is_taken;  // by place
+    std::array<std::atomic<bool>, max_cells> is_taken;  // by position in `numbers_`
   };
   std::size_t places() const { return size() * (claims_ ? SeedWorth::ranks : 1); }
 
   std::vector<std::size_t> numbers_;
   const SeedWorth* worth_;
   SharedWithCopies<Shared> shared_;
-  std::optional<SharedWithCopies<Claims>> claims_;  // with several passes
+  std::optional<SharedWithCopies<Claims>> claims_;  // set only if there are several passes
 };
 
-// One copy, as both sides see it.
+// A forked worker that simulates cells. Both the parent and the child use this object.
 class SimulatingCopy {
  public:
   struct One {
@@ -93,7 +92,7 @@ class SimulatingCopy {
     std::filesystem::path runs;  // where its run folder goes, if it gets one
   };
   using CellOf = std::function<One(std::size_t number)>;
-  // Whether the result is all that anybody wants of a run.
+  // Returns whether the result suffices, so that no run folder has to be written.
   using IsEnough = std::function<bool(std::size_t number, const CellResult&)>;
   struct Unfinished {
     std::size_t number = 0;
@@ -103,22 +102,22 @@ class SimulatingCopy {
   // It writes results to `stem`.jsonl and prints to `stem`.txt. Throws EnvironmentError.
   explicit SimulatingCopy(const std::filesystem::path& stem);
 
-  // In the copy. Ends early with a cell that leaves no result, and then with the exit code of its
-  // `faultrig run`.
+  // Runs cells until the queue is empty; call it in the child. If a cell produces no result, it
+  // stops early and returns the exit code that `faultrig run` would have had.
   ExitCode execute(const SimulatedCells& cells, const CellOf& cell_of,
                    const IsEnough& is_enough) const;
 
-  // For the process that made the copy.
+  // The remaining methods are for the parent.
   const std::filesystem::path& output() const { return output_; }
-  // In the order in which they came, each once.
+  // Returns the results that were written since the last call, in order.
   std::vector<CellResult> new_results();
-  // The cell that has begun and has left no result that new_results() gave.
+  // Returns the cell that has started but whose result `new_results` has not returned, if any.
   std::optional<Unfinished> unfinished() const;
   void remove_files() const;
 
  private:
   struct Shared {
-    std::atomic<std::size_t> at{0};  // the last that was begun
+    std::atomic<std::size_t> at{0};  // the cell that was started last
     std::atomic<std::int64_t> since{0};
     std::atomic<std::size_t> begun{0};
   };
@@ -129,7 +128,7 @@ class SimulatingCopy {
   SharedWithCopies<Shared> shared_;
 };
 
-// The results in such a file, without a line that was cut off.
+// Reads a worker's result file, ignoring an incomplete last line.
 std::vector<CellResult> results_of_copy(const std::filesystem::path& file);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// A suite: its cells with what is expected of them, and the gate that makes one answer of their
-// results. The keys of its file are declared in suite_keys.cpp.
+// A suite: a matrix of cells with their expected results, and the gate that combines the results
+// into one verdict. The keys of its file are declared in suite_keys.cpp.
 #pragma once
 
 #include <chrono>
@@ -23,31 +23,30 @@ struct Suite {
   std::vector<Cell> cells;  // in the order of the file; ids are unique
   std::vector<std::pair<std::string, std::string>> skipped;  // id and reason
   Gate gate;
-  std::vector<std::string> doubts;  // of what the file says and may not mean, with their places
+  std::vector<std::string> doubts;  // warnings about likely mistakes in the file, with locations
   // The distinct secrets among the cells' options, by key. Ids tell them apart by their position.
   std::map<std::string, std::vector<Secret>> secrets;
 };
 
-// Throws UsageError with file, line, column and the nearest key. An empty `profile` means the one
-// that the file names.
+// Parses a suite. An empty `profile` selects the file's default. Throws UsageError with file, line,
+// column and the closest key.
 Suite read_suite(std::string_view toml, const std::string& file, const std::string& profile = "");
 
-// One number for all that decides results: cells, what is run in them, expectations and the gate.
-// Results of different digests cannot be put together.
+// Returns a digest of everything that affects results: the cells, their settings, the expectations
+// and the gate. Results with different digests cannot be merged.
 std::string digest_of(const Suite& suite);
 
-// From the tables [matrix] and [run] to cells: every combination of the axes, but for exceptions.
-
-// A suite with more cells is refused; this many simulations take a machine an hour.
+// Larger suites are rejected; this many simulations take about an hour on one host.
 inline constexpr std::size_t max_cells = 200'000;
 
-// Adds the cells of one matrix. `run` holds what is the same for all cells, `floors` what the gate
-// asks of all. An exception that is about no cell is a doubt of the suite, unless the file has
-// profiles, whose cells it may be about. Throws UsageError.
+// Adds a cell for every combination of the matrix's axes, subject to its exceptions. `run` and
+// `floors` apply to all cells. An exception that matches no cell causes a warning, unless the file
+// has profiles, whose cells it may match. Throws UsageError.
 void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floors,
                bool has_profiles, Suite& suite);
 
-// Reads least_operations, least_faults and least_updates_under_faults.
+// Returns `floors`, overridden by the options least_operations, least_faults and
+// least_updates_under_faults.
 Floors read_floors(const Options& options, Floors floors);
 
 }  // namespace faultrig
