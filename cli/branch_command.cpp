@@ -221,8 +221,6 @@ ExitCode branch_command(const BranchFlags& flags) {
   return asks ? branching.go_on_from_moment() : branching.find_turning_point();
 }
 
-// The flags of `faultrig branch` and `bundle`. No logic.
-
 void add_branch_command(CLI::App& app, SelectedCommand& command) {
   CLI::App* branch =
       app.add_subcommand("branch", "Find the moment at which a failure became inevitable");

@@ -1,6 +1,6 @@
-// `faultrig branch RUN`: what else could have become of a run. It goes on from a moment with other
-// chance, with one fault left out or with one more; or finds the moment from which it could no
-// longer help failing, and the faults that decided it.
+// `faultrig branch RUN` continues a stored run from some moment with other seeds, with one fault
+// removed or with one added. It can also find the moment at which the failure became inevitable,
+// and the faults that caused it.
 #pragma once
 
 #include <functional>
@@ -17,11 +17,11 @@ namespace faultrig {
 
 struct BranchFlags {
   std::string run;                  // a run folder
-  std::optional<std::string> at;    // "4.9s" of the run's time; nothing: the moment is looked for
-  std::optional<int> without;       // the number of a fault
-  std::optional<std::string> with;  // a kind of fault
-  int futures = 10;
-  std::optional<unsigned> threads;  // nothing: one a core
+  std::optional<std::string> at;    // when to branch, such as "4.9s"; unset: search for the moment
+  std::optional<int> without;       // the number of a fault to remove
+  std::optional<std::string> with;  // a kind of fault to add
+  int futures = 10;                 // how many branches to run from a moment
+  std::optional<unsigned> threads;  // unset: one per core
   std::optional<std::string> budget;
   std::string runs_folder = "runs";
   bool quiet = false;
@@ -29,7 +29,7 @@ struct BranchFlags {
 
 ExitCode branch_command(const BranchFlags& flags);
 
-// Adds the command; when it is chosen it sets `command`.
+// Registers the subcommand. If the command line selects it, parsing sets `command`.
 void add_branch_command(CLI::App& app, std::function<ExitCode()>& command);
 
 }  // namespace faultrig

@@ -17,14 +17,14 @@ class App;
 namespace faultrig {
 
 struct BundleFlags {
-  std::string what;  // a run folder, or the file that was made of one
-  std::string file;  // where it goes; empty: NAME.faultrig, by the run folder
+  std::string what;  // a run folder to pack, or a bundle to unpack
+  std::string file;  // the output file; empty: NAME.faultrig, after the run folder
   std::string runs_folder = "runs";
 };
 
 ExitCode bundle_command(const BundleFlags& flags);
 
-// Adds the command; when it is chosen it sets `command`.
+// Registers the subcommand. If the command line selects it, parsing sets `command`.
 void add_bundle_command(CLI::App& app, std::function<ExitCode()>& command);
 
 }  // namespace faultrig

@@ -43,11 +43,10 @@
 
 namespace faultrig {
 
-// What `faultrig check` may take for granted of registers in transactions: --assume and
-// --transaction-order, a file with a map in EDN or JSON, {1 0, 3 1}, from the index of a
-// transaction's completion (or invocation) to its place in the database's order.
-
-// Throws UsageError; EnvironmentError when the file cannot be read.
+// Reads the assumptions about registers in transactions from --assume and --transaction-order. The
+// latter is a file with a map in EDN or JSON, such as {1 0, 3 1}, from the index of a transaction's
+// completion (or invocation) to its position in the database's order. Throws UsageError, or
+// EnvironmentError if the file cannot be read.
 Assumptions assumptions_of(const CheckFlags& flags);
 
 namespace {
@@ -502,8 +501,6 @@ Assumptions assumptions_of(const CheckFlags& flags) {
   if (!flags.transaction_order.empty()) assumptions.order = order_in(flags.transaction_order);
   return assumptions;
 }
-
-// Which files `faultrig check` checks without loading them (check_case.hpp).
 
 std::optional<LongCase> judge_long_case(const std::string& name, const CheckFlags& flags,
                                         const CheckBudget& budget) {

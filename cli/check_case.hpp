@@ -1,5 +1,5 @@
-// A history that `faultrig check` was given, and what it is checked against: read from a file, from
-// standard input, from a run folder or from one of another tool.
+// Loads the input of `faultrig check` from a file, from standard input, or from a run folder of
+// faultrig or another tool.
 #pragma once
 
 #include <chrono>
@@ -21,53 +21,56 @@
 
 namespace faultrig {
 
-inline constexpr const char* standard_input = "standard input";  // what `-` is called
+inline constexpr const char* standard_input = "standard input";  // the name of `-` in messages
 
+// One history, and the model or checker to check it against.
 struct CheckCase {
-  std::string source;
+  std::string source;  // where it came from, for messages
   AnyHistory read;
   // The history of a large file (compact_case.hpp). While it is set, `read` has only a sample.
   std::unique_ptr<CompactHistory> compact;
-  std::chrono::nanoseconds reading_took{};  // of what --check-limit grants
+  std::chrono::nanoseconds reading_took{};  // counts against --check-limit
   std::string model;
-  bool is_model_found = false;  // by the operations: nobody named it, and it is not the usual one
-  Value initial;
-  bool is_initial_known = true;                       // a flag, the file or a run gives it
-  std::vector<std::unique_ptr<Checker>> of_workload;  // of a run folder; empty: none are known
-  std::string consistency;                            // a name of checkers/promises.hpp
-  std::optional<IsolationLevel> isolation;            // transactions are held against it instead
-  Assumptions assumptions;                            // of their registers
-  std::string checker;  // of single properties; empty: consistency of the model
+  bool is_model_found = false;  // the model was inferred from the operations and is not the default
+  Value initial;                // the model's initial value
+  bool is_initial_known = true;  // a flag, the file or a run gives it
+  // the checkers of a stored run's workload; may be empty
+  std::vector<std::unique_ptr<Checker>> of_workload;
+  std::string consistency;                  // a name of checkers/promises.hpp
+  std::optional<IsolationLevel> isolation;  // if set, transactions are checked against this instead
+  Assumptions assumptions;                  // what may be assumed about the transactions' registers
+  std::string checker;  // a checker of specific properties; empty: check the model's consistency
   Promise promise = Promise::customary;
-  std::string implied_flags;         // that the test or its operations chose: "--checker echo"
-  std::optional<RunRecord> record;   // what is known of faults
-  std::optional<Verdict> of_logs;    // of nodes: then nobody asks for the history
-  std::filesystem::path run_folder;  // whose verdicts count too; empty: only the history is checked
+  std::string implied_flags;  // flags inferred from the test or its operations: "--checker echo"
+  std::optional<RunRecord> record;  // what is known about the run's faults
+  // the verdict on the nodes' logs; if set, the history is not checked
+  std::optional<Verdict> of_logs;
+  std::filesystem::path run_folder;  // a run whose other verdicts count too; may be empty
 };
 
-// A file of registers that is too large to be loaded with ease, checked without that
+// The result for a large register history that was checked without loading it into memory
 // (checkers/linearizability/long_registers.hpp).
 struct LongCase {
   std::size_t operations = 0;
   Verdict verdict;
 };
-// Nothing where the file is no such one, or the flags ask for more than a verdict. Requires
-// flags that were not refused. Throws ReadingTooLong.
+// Checks such a file. Returns nothing if it is another kind of file, or if the flags ask for more
+// than a verdict. Requires flags that `refuse_check_flags` accepts. Throws ReadingTooLong.
 std::optional<LongCase> judge_long_case(const std::string& name, const CheckFlags& flags,
                                         const CheckBudget& budget);
 
 // Throws UsageError for flags that no file could satisfy.
 void refuse_check_flags(const CheckFlags& flags);
 
-// All histories of a file, mostly one. A drawing names its own model and initial value, some logs
-// their model; a flag goes before. Throws HistoryError, HistoryTooLarge, std::bad_alloc beyond what
-// --check-limit allows, UsageError, EnvironmentError.
+// Loads all histories of a file, usually one. A drawing names its model and initial value, and some
+// logs name their model; flags override these. Throws HistoryError, HistoryTooLarge, UsageError,
+// EnvironmentError, or std::bad_alloc beyond --check-limit.
 std::vector<CheckCase> load_cases(const std::string& name, const CheckFlags& flags);
 // Replaces the compact history of a case, and its sample, by all operations. Throws the same.
 void expand_case(CheckCase& loaded, const CheckFlags& flags);
-// The logs of nodes, checked against --rules.
+// Reads the files as nodes' logs and checks them against --rules.
 CheckCase load_log_case(const CheckFlags& flags);
-// All files as one history.
+// Loads all files as parts of one history.
 CheckCase load_merged_case(const std::vector<std::string>& names, const CheckFlags& flags);
 
 }  // namespace faultrig

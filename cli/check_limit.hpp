@@ -1,9 +1,8 @@
-// `--check-limit 60s,4GiB`: how much a check may cost, in the units people think in.
+// `--check-limit 60s,4GiB`: the time and memory that a check may use.
 //
-// For runs seconds are counted as steps of a model, ten million to the second (about what one core
-// does), so that a verdict never depends on how fast or how busy the machine is. Where somebody
-// waits for `faultrig check`, a clock counts: the search for an order asks it (CheckClock), and all
-// other work is left when the time is up (Watchdog).
+// In runs, seconds are converted to model steps at ten million per second, roughly the speed of one
+// core, so that a verdict never depends on the host's speed or load. `faultrig check` uses real
+// time: the search for a linearization polls CheckClock, and Watchdog ends all other work.
 #pragma once
 
 #include <chrono>
@@ -19,26 +18,27 @@
 
 namespace faultrig {
 
-// Either part, or both, in any order: 90s, 5m, 500000steps; 512MiB, 4GiB. What is not given stays.
-// Throws UsageError.
+// Parses a limit into `budget`. It has a time (90s, 5m, 500000steps), a size (512MiB, 4GiB), or
+// both in any order. An omitted part keeps its value. Throws UsageError.
 void apply_check_limit(const std::string& text, CheckBudget& budget);
-// The part in bytes; 0 where there is none. Throws UsageError.
+// Returns the limit's size in bytes, or 0 if it has none. Throws UsageError.
 std::size_t memory_in_check_limit(const std::string& text);
-// That part, or else most of what the machine has to give.
+// Returns that size, or by default most of the host's available memory.
 std::size_t memory_for_reading(const std::string& text);
 
-// What keeps this process from the machine's memory, in words: "the 190 MiB that `ulimit -v` leaves
-// this process"; empty where nothing does.
+// Describes an external limit on this process's memory, such as "the 190 MiB that `ulimit -v`
+// leaves this process". Returns an empty string if there is none.
 std::string memory_limited_outside();
 
-// The time that a limit grants, from now on, but for what was spent before.
+// The real-time deadline of a check. It starts at construction, less the time already `spent`.
 class CheckClock {
  public:
-  // A limit as above, or nothing. Throws UsageError.
+  // `limit` has the syntax above, and may be empty. Throws UsageError.
   explicit CheckClock(const std::string& limit, std::chrono::nanoseconds spent = {});
-  // Asked to stop when the time is up, while this lives.
+  // Returns a token that requests a stop at the deadline, as long as this object exists.
   std::stop_token token() const;
-  // Without the steps that stand for the time, where the limit names no others.
+  // Returns the budget without its step limit if the deadline replaces that. An explicit number of
+  // steps is kept.
   CheckBudget applied_to(CheckBudget budget) const;
 
  private:
@@ -46,8 +46,8 @@ class CheckClock {
   bool counts_steps_ = false;
 };
 
-// For work that does not look at the clock, or not often enough: a fiftieth of the limit after the
-// time is up it calls `too_late`, on another thread. Without a limit in seconds it does nothing.
+// Calls `too_late` on another thread once the time limit is exceeded by 2 %. It is for work that
+// polls the deadline rarely or never. Without a limit in seconds it does nothing.
 class Watchdog {
  public:
   // `too_late` must not throw. The destructor waits for it to return. Throws UsageError.

@@ -1,5 +1,4 @@
-// The commands, one file each, and the flags each of them takes. Filled in by command_line.cpp, the
-// only file that knows the flag parser.
+// The entry points of the main commands, and their flags, which command_line.cpp parses.
 #pragma once
 
 #include <cstdint>
@@ -13,39 +12,40 @@
 
 namespace faultrig {
 
-// What nobody gives is chosen by cli/search/exhaustive_runs.
+// The bounds of `run --exhaustive`.
 struct ExhaustiveFlags {
-  bool is_asked = false;
+  bool is_asked = false;  // whether --exhaustive was given
   int operations = 3;
-  std::optional<int> crashes;
-  int timers = 0;
+  std::optional<int> crashes;  // unset: 1 if the plan kills nodes, else 0
+  int timers = 0;              // timers that may fire while messages are in flight
   int max_runs = 1'000'000;
 };
 
 struct RunFlags {
-  std::string program = "faultrig";  // as it was called, for the command that repeats the run
+  // how faultrig was invoked, for the command that repeats the run
+  std::string program = "faultrig";
   std::string target;  // a bundled name, a target.toml or a program; empty with --plan
-  std::vector<std::string> arguments;   // of the program
-  std::optional<std::string> topology;  // that programs are told; a name of Maelstrom's
+  std::vector<std::string> arguments;   // passed to the target, if it is a program
+  std::optional<std::string> topology;  // the Maelstrom topology that is sent to programs
   std::string plan;                     // a shipped name (raft_kv/demo) or a path
-  // By flag, as it was given: {"--duration", "30s"}; harness/plan/plan_fields.hpp says which there
-  // are.
+  // The flags that set fields of the plan (harness/plan/plan_fields.hpp), with their unparsed
+  // values: {"--duration", "30s"}.
   std::map<std::string, std::string> fields;
   std::optional<std::string> name;
-  std::optional<std::string> hosts;   // of backend ssh: a file
-  std::optional<std::string> seed;    // digits; text, so that what does not fit is refused
+  std::optional<std::string> hosts;   // the hosts file of the ssh backend
+  std::optional<std::string> seed;    // kept as text, so that an overflow can be rejected
   std::optional<std::string> faults;  // comma-separated; "none"
   std::vector<std::string> bugs;
   std::vector<std::string> settings;  // table.key=value
-  std::optional<std::string> seeds;   // "1..1000"; simulations only
+  std::optional<std::string> seeds;   // "1..1000"; deterministic backends only
   bool until_anomaly = false;         // stop at the first seed that fails
-  bool search = false;                // go on from what earlier runs showed, and not by seeds alone
-  std::optional<std::string> budget;  // of a search: "10m"
+  bool search = false;                // vary faults, load and options as well as the seed
+  std::optional<std::string> budget;  // the time limit of a search: "10m"
   bool no_controls = false;           // the process that started this one makes the control runs
   ExhaustiveFlags exhaustive;
   std::optional<int> threads;
   std::optional<std::string> check_limit;  // "60s,4GiB"
-  bool ladder = false;  // also tell the strongest promises that the history keeps
+  bool ladder = false;  // also report the strongest consistency models that the history satisfies
   std::optional<std::string> junit;
   std::optional<std::string> html;
   std::string runs_folder = "runs";
@@ -57,22 +57,22 @@ struct RunFlags {
 struct CheckFlags {
   std::vector<std::string> files;  // histories of any tool, drawings or run folders; - for stdin
   std::string model;               // empty: what the file names, else cas-register
-  std::string checker;             // of single properties; empty: what a drawing names, else none
-  std::string promise;             // linearizable, eventual; empty: what the checker is about
-  std::string rules;               // over what the nodes of a stored run logged; empty: none
+  std::string checker;  // a checker of specific properties; empty: a drawing's own, else none
+  std::string promise;  // linearizable or eventual; empty: the checker's default
+  std::string rules;    // rules to check the nodes' logs against; empty: none
   std::optional<std::string> initial;  // JSON; nothing: what the file names, else null
   std::string format;                  // empty: found by looking at the content
   std::string keyed = "auto";          // yes, no, auto
   bool merge = false;                  // the files are parts of one history
-  std::string consistency;             // empty: what the run's workload promises, else linearizable
-  std::string assume;  // of registers in transactions (checkers/transactions/assumptions.hpp)
+  std::string consistency;  // empty: the guarantee of the run's workload, else linearizable
+  std::string assume;       // assumptions about registers (checkers/transactions/assumptions.hpp)
   std::string transaction_order;  // a file; empty for none
-  bool ladder = false;
-  std::string order_file;  // where a linearization goes; empty for nowhere
-  std::string limit;       // --check-limit; empty for the default
+  bool ladder = false;            // as in RunFlags
+  std::string order_file;         // where a linearization goes; empty for nowhere
+  std::string limit;              // --check-limit; empty for the default
   unsigned threads = 2;
   std::optional<std::string> junit;
-  std::optional<std::string> html;  // of one history
+  std::optional<std::string> html;  // requires a single history
   bool quiet = false;
 };
 
@@ -81,8 +81,8 @@ struct SelftestFlags {
   std::optional<std::string> bug;
   std::string backend = "sim";
   std::optional<std::string> hosts;
-  std::optional<std::string> budget;  // what is not tried by then is unknown
-  int finds = 5;                      // after which a bug counts as well known
+  std::optional<std::string> budget;  // a time limit; bugs not tried by then are unknown
+  int finds = 5;                      // stop trying a bug after this many detections
   int threads = 2;
   std::string json;    // where the table goes as JSON; empty: into the runs folder
   std::string record;  // where the signatures for hints go; empty: nowhere
@@ -102,15 +102,15 @@ struct ReplayFlags {
 struct ShrinkFlags {
   std::string program = "faultrig";
   std::string run;                    // a run folder
-  std::optional<std::string> budget;  // 60s; of runs in machines 30m
+  std::optional<std::string> budget;  // by default 60s, or 30m for runs in VMs
   int threads = 2;
   std::string runs_folder = "runs";
   bool quiet = false;
 };
 
 struct ListFlags {
-  std::string what;
-  std::string name;  // of the one target to show; empty: all
+  std::string what;  // one of `listable`
+  std::string name;  // the target to show; empty: all
   std::optional<std::string> backend;
   std::string runs_folder = "runs";
 };
@@ -119,7 +119,7 @@ struct ClientTestFlags {
   std::vector<std::string> command;  // a client program with its arguments, or one target.toml
   std::string server;                // ADDRESS:PORT; empty: the built-in store
   std::string workload;              // empty: the manifest's, or what the program answers
-  std::string patience = "3s";
+  std::string patience = "3s";       // --timeout: how long the server withholds a response
 };
 
 struct ShowFlags {
@@ -146,7 +146,7 @@ ExitCode show_command(const ShowFlags& flags);
 ExitCode clean_command(const CleanFlags& flags);
 ExitCode client_test_command(const ClientTestFlags& flags);
 
-// What can be listed, for the parser and for messages.
+// Returns the topics that `faultrig list` accepts.
 const std::vector<std::string>& listable();
 
 // Parses and runs; returns the process's exit code.

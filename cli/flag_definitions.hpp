@@ -12,7 +12,7 @@ namespace faultrig {
 
 using SelectedCommand = std::function<ExitCode()>;
 
-// `type` stands for the value in `--help`, and `fallback` is shown as its default.
+// Adds an option. In `--help`, `type` stands for its value and `fallback` is shown as its default.
 auto* add(auto* parser, const char* name, auto& value, const char* type, const std::string& help,
           const std::string& fallback = "") {
   return parser->add_option(name, value, help)->type_name(type)->default_str(fallback);

@@ -1,11 +1,11 @@
-// What another tool's nemesis says it did, as faults that a story can place: "start-partition from
-// 3.2 s to 9.9 s: majority".
+// Converts the nemesis events of another tool's history into faults for the report:
+// "start-partition from 3.2 s to 9.9 s: majority".
 //
-// A nemesis tells each action twice, when it begins and when it is done, and undoes what it did by
-// another action: :start by :stop, :start-partition by :stop-partition, :kill by :start, :pause by
-// :resume, whatever changes a clock by :reset-clock. An action of which nothing is known that
-// undoes it lasted from its first event to its second. Nothing is known of nodes or evidence, and
-// nothing is made up. Cost: linear in events, times the few that are active.
+// A nemesis logs each action twice, at its invocation and its completion, and undoes it with
+// another action: :start with :stop, :start-partition with :stop-partition, :kill with :start,
+// :pause with :resume, and any clock change with :reset-clock. An action with no known counterpart
+// lasts from its first event to its second. The affected nodes and the evidence are unknown and
+// stay empty. Cost: linear in the events, times the few active faults.
 #pragma once
 
 #include <span>

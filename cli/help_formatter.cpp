@@ -14,7 +14,6 @@
 namespace faultrig {
 
 // How `--help` groups the commands and their flags. The most common ones come first.
-
 struct HelpGroup {
   std::string_view command;  // whose help shows the group; "faultrig" for the commands themselves
   std::string_view title;

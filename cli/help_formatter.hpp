@@ -1,4 +1,4 @@
-// The text of `--help`: "--duration TIME [30s]", and what it does beside that, broken into lines.
+// The layout of `--help`, and the examples that it shows.
 #pragma once
 
 #include <cstddef>
@@ -12,19 +12,14 @@ class Option;
 
 namespace faultrig {
 
-// For the commands that are added later, too. Lines have up to `width` columns.
+// Installs the help formatter, which subcommands added later inherit. It wraps at `width` columns.
 void shape_help(CLI::App& app, std::size_t width);
 
-// What stands for the value: "TIME", "{yes,no,auto}". Limits of numbers are told by who refuses
-// them.
+// Returns the placeholder for an option's value, such as "TIME" or "{yes,no,auto}". Numeric ranges
+// are left to the error messages.
 std::string type_words(const CLI::Option& option);
 
-}  // namespace faultrig
-
-namespace faultrig {
-
-// An example of each command, for its `--help` and for the man page.
-
+// An example of a command, for its `--help` and for the man page.
 struct Example {
   std::string_view command;  // "run"
   std::string_view line;     // "faultrig run raft_kv --faults partition,kill"

@@ -29,12 +29,10 @@
 
 namespace faultrig {
 
-// A suite for a repository and the workflow of the CI system that it uses, without a question.
+// The result of setting up a repository, without prompts, with a suite and a CI workflow.
 //
-// suite.toml has the profiles pr, nightly and soak. GitHub and GitLab are recognised by their
-// files and by the address of the repository; other systems need only the command. Files that are
-// there already stay as they are.
-
+// suite.toml has the profiles pr, nightly and soak. GitHub and GitLab are recognized by their files
+// and by the repository's address; other systems need only the command. Existing files are kept.
 struct InitializedSuite {
   std::vector<std::string> written;  // paths from the folder
   std::vector<std::string> kept;     // which were there
@@ -311,8 +309,6 @@ ExitCode init_shop(const fs::path& folder) {
 }
 
 }  // namespace
-
-// The flags of `faultrig init http`, and the list of kits in the help of `faultrig init`.
 
 void add_init_options(CLI::App& init, InitFlags& flags) {
   init.get_option("language")

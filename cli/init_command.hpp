@@ -1,9 +1,9 @@
-// `faultrig init LANGUAGE`: a node in that language that runs, with its kit and its manifest.
-// Without a language: a suite (init_command.cpp). `faultrig init http`: a manifest for an existing
-// HTTP service.
+// `faultrig init LANGUAGE` writes a working node in that language, with its kit and its manifest.
+// Without a language it writes a suite. `faultrig init http` writes a manifest for an existing HTTP
+// service.
 //
-// The files are those of kits/LANGUAGE, which travel with the programs. What is there already stays
-// as it is.
+// The files come from kits/LANGUAGE, which is installed with faultrig. Existing files are never
+// overwritten.
 #pragma once
 
 #include <filesystem>
@@ -21,19 +21,19 @@ namespace faultrig {
 
 struct InitFlags {
   std::string language;
-  std::string lab;           // whose starter takes the place of the example; may be empty
+  std::string lab;           // a lab whose starter code replaces the example; may be empty
   std::string folder = ".";  // made when missing
-  std::optional<std::string> command = {};  // of a node of the HTTP service
+  std::optional<std::string> command = {};  // starts a node of the HTTP service
   std::optional<int> port = {};
 };
 
 // Throws UsageError for a language that has no kit, EnvironmentError when a file cannot be written.
 ExitCode init_command(const InitFlags& flags);
 
-// Completes the parser of the command.
+// Adds the remaining options to the parser of `init`.
 void add_init_options(CLI::App& init, InitFlags& flags);
 
-// Those that have a kit, in order.
+// Returns the languages that have a kit, sorted.
 std::vector<std::string> kit_languages();
 
 }  // namespace faultrig

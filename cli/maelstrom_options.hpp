@@ -1,4 +1,8 @@
-// Accepts Maelstrom's workloads and flags, and the goals of its challenges.
+// Accepts Maelstrom's workloads and flags, the goals of its challenges, and a program in place of a
+// manifest (runner/program_target.hpp).
+//
+// As in Maelstrom, `faultrig run ./solution -w broadcast` runs five copies of the program, n0 to
+// n4, with a grid topology and without faults.
 #pragma once
 
 #include <string>
@@ -10,28 +14,20 @@
 
 namespace faultrig {
 
-// What somebody who comes from Maelstrom types: its names of workloads and flags, and a program
-// where others name a manifest (runner/program_target.hpp).
-//
-// `faultrig run ./solution -w broadcast` is then a run of five plain programs, n0 to n4, each of
-// which gets the topology of a grid, and without faults, as there.
-
-// Gives a run of a program what Maelstrom would: no faults unless they are asked for, and its usual
-// load; also what --challenge and --topology say. Throws UsageError.
+// Applies Maelstrom's defaults if the target is a program: its load, and no faults unless
+// requested. Also applies --challenge and --topology. Throws UsageError.
 void understand_maelstrom(RunFlags& flags);
 
-// Replaces the name of Maelstrom for a workload by ours, with the options that make it the same.
-// What the plan says already stays.
+// Translates a Maelstrom workload name into faultrig's, and adds the options that make them
+// equivalent. Options that the plan already sets are kept.
 void understand_workload(RunPlan& plan);
 
-// What to write here instead of a flag of `maelstrom test`; empty for other flags.
+// Returns faultrig's replacement for a flag of `maelstrom test`, or an empty string for other
+// flags.
 std::string flag_for(const std::string& maelstrom_flag);
 
-// Goals beside a workload's promise, as flags and plans name them. `--challenge 3d` has the
-// workload, nodes, clients, rate, latency and faults of that challenge of Gossip Glomers.
-
-// What the challenge that the flags name says, where they do not say otherwise. Throws UsageError
-// for an unknown one.
+// Fills in the workload, nodes, clients, rate, latency and faults of the Gossip Glomers challenge
+// that --challenge names, unless other flags set them. Throws UsageError for an unknown challenge.
 void apply_challenge(RunFlags& flags);
 
 // Throws UsageError for an unknown challenge, for limits that cannot be read, and for an

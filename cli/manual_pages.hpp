@@ -1,4 +1,6 @@
-// The man page and the shell completions, made from the parser's own table of commands and options.
+// The man page and the shell completions. They are generated from the parser's commands and
+// options, so they always match the program. Packages ship the output of `faultrig --manual
+// man|bash|fish`.
 #pragma once
 
 #include <optional>
@@ -6,31 +8,21 @@
 #include <string_view>
 #include <vector>
 
-// The man page and the shell completions, made from the parser's own table of commands and options,
-// so that they say what the program does: `faultrig --manual man|bash|fish`. Packages ship what it
-// prints.
-
 namespace CLI {
 class App;
 }
 
 namespace faultrig {
 
-// Nothing for any other word.
+// Returns the text that `faultrig --manual KIND` prints, or nothing for an unknown kind.
 std::optional<std::string> manual_page(const CLI::App& app, const std::string& kind);
 
-}  // namespace faultrig
-
-namespace faultrig {
-
-// The words that shells offer for the value of an option: names of targets, bugs, faults and so on.
-// `faultrig --words KIND [TARGET]` prints them; the completions of manual_pages.hpp ask for them.
-
-// The kind of words that an option or argument of a command takes: "targets" for `run`'s TARGET.
-// Empty where anything may stand.
+// Returns the kind of completions for an option or argument of a command, such as "targets" for the
+// TARGET of `run`. Returns an empty string if the value is free-form.
 std::string_view kind_of_words(std::string_view command, std::string_view option);
 
-// Empty for an unknown kind. `target` is the one whose bugs are asked for.
+// Returns the completions of that kind, or none if it is unknown. `target` selects whose bugs and
+// options are listed. The completion scripts call this through `faultrig --words KIND [TARGET]`.
 std::vector<std::string> words_of_kind(std::string_view kind, const std::string& target);
 
 }  // namespace faultrig

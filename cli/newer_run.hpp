@@ -1,5 +1,5 @@
-// A run folder that a newer faultrig wrote is refused, since its files may mean something else by
-// now. Its page says so, and shows what stands in files of a known format.
+// A run folder that a newer faultrig wrote is rejected, since its formats may have changed. Its web
+// page says so, and shows the contents of the files whose format is known.
 #pragma once
 
 #include <filesystem>
@@ -8,9 +8,9 @@
 
 namespace faultrig {
 
-// `run`: a run folder, or a history alone. Nothing where all formats are known. Throws
-// EnvironmentError where files cannot be read. Cost: linear in the files, but of a history only the
-// first line is read where nothing is newer.
+// Returns that page for a run folder or a history file, or nothing if all its formats are known.
+// Throws EnvironmentError if a file cannot be read. Cost: linear in the files, but if nothing is
+// newer, only the history's first line is read.
 std::optional<std::string> page_of_newer_run(const std::filesystem::path& run);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// The pages of `faultrig serve`: the list of runs, two of them side by side, the page of each, and
-// a page that follows a run which goes on.
+// The pages of `faultrig serve`: the list of runs, a comparison of two, the report of each, and a
+// page that follows a run in progress.
 //
 //   /?q=WORDS&state=invalid&target=raft_kv   /compare?a=RUN&b=RUN   /run/NAME/ /run/NAME/story.txt
 #pragma once
@@ -14,18 +14,17 @@
 
 namespace faultrig {
 
-// What the folders of a runs folder say of their runs, for `faultrig serve`. Read once and again
-// when a run has said something new; a thousand runs take about a second the first time.
-
-// Whether somebody still writes there and the run has no page yet.
+// Returns whether a process is still writing to the run folder and its report does not exist yet.
 bool is_running(const std::filesystem::path& run);
 
+// A cache of the summaries of the runs in a folder. A run is read again when it has changed. Cost:
+// about a second for the first reading of a thousand runs.
 class RunSummaries {
  public:
   explicit RunSummaries(std::filesystem::path runs) : runs_(std::move(runs)) {}
-  // The newest first. Links, such as `latest`, are no runs.
+  // Returns all summaries, the newest first, without symbolic links such as `latest`.
   std::vector<RunSummary> all();
-  // The folder of that name; empty when there is none such.
+  // Returns the folder of the named run, or an empty path if there is none.
   std::filesystem::path folder_of(const std::string& name) const;
   RunSummary one(const std::filesystem::path& folder);
 
@@ -40,6 +39,7 @@ class RunSummaries {
   std::map<std::string, Known> known_;
 };
 
+// Routes the requests of `faultrig serve` to its pages.
 class RunsSite {
  public:
   explicit RunsSite(const std::filesystem::path& runs) : runs_(runs), summaries_(runs) {}
@@ -54,17 +54,16 @@ class RunsSite {
   RunSummaries summaries_;
 };
 
-// The page of one run, whole or as far as it has come.
+// Returns the report of a run, which is partial while the run is in progress.
 live::WebAnswer page_of(const std::filesystem::path& run, bool is_running);
-// What its script asks for while the run goes on; 204 when it has ended.
+// Returns the data that the page polls for during a run, or status 204 once the run has ended.
 live::WebAnswer news_of(const std::filesystem::path& run, bool is_running);
+// Returns a 404 response with this message.
 live::WebAnswer not_found(const std::string& words);
 
-// The run folders that `faultrig list runs` and `faultrig serve` show: those in the runs folder,
-// and those that live searches have kept in searches/SEARCH/NUMBER/RUN.
-
-// The oldest comes first. Links such as `latest` are left out, and so is what `faultrig try` has
-// recorded, which never gets a verdict.
+// Returns the run folders that `faultrig list runs` and `faultrig serve` show, the oldest first:
+// those in `runs`, and those that live searches have kept in searches/SEARCH/NUMBER/RUN. It leaves
+// out links such as `latest`, and the records of `faultrig try`, which never get a verdict.
 std::vector<std::filesystem::path> listed_runs(const std::filesystem::path& runs);
 
 }  // namespace faultrig

@@ -9,32 +9,28 @@
 
 namespace faultrig {
 
-// `faultrig serve`: past runs in a browser on this machine.
-
 struct ServeFlags {
   std::string runs_folder = "runs";
   std::uint16_t port = 8321;  // 0: any that is free
 };
 
-// Until it is interrupted.
+// Serves the stored runs to a browser on this host, until it is interrupted.
 ExitCode serve_command(const ServeFlags& flags);
 
-// `run --live`: a page that follows the run while it goes on, made by a process of its own from the
-// files that the run writes anyhow. It takes no part in the run, and the run never waits for it: it
-// ends when this object does, or its process, however that ends. A browser that looks on gets the
-// whole page first.
-
+// `run --live`: serves a page that follows the run in progress. A separate process builds it from
+// the files that the run writes anyway, so the run never waits for it. That process exits when this
+// object is destroyed or faultrig dies, but first sends the final report to a watching browser.
 class LivePage {
  public:
-  // Must be made before any thread and any sandbox. Follows the runs that are made in `runs` from
-  // now on, the newest, and prints the address of its page. Throws EnvironmentError.
+  // Prints the page's address, and follows the newest run that is created in `runs` from now on.
+  // Construct it before any thread or sandbox. Throws EnvironmentError.
   explicit LivePage(const std::filesystem::path& runs);
   ~LivePage();
   LivePage(const LivePage&) = delete;
   LivePage& operator=(const LivePage&) = delete;
 
  private:
-  int lifeline_ = -1;  // the other process reads its end
+  int lifeline_ = -1;  // a pipe whose closing tells the server process to exit
 };
 
 }  // namespace faultrig

@@ -8,7 +8,7 @@
 
 namespace faultrig {
 
-// Nothing if it is not such a run.
+// Shrinks the run into SQL scripts. Returns nothing unless it is a live run with an SQL anomaly.
 std::optional<ExitCode> shrink_sql_run(const StoredRun& stored, const ShrinkFlags& flags);
 
 }  // namespace faultrig

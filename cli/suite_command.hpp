@@ -1,4 +1,4 @@
-// `faultrig suite`, `merge` and `diff`: their flags, and how they join the command line.
+// The commands `faultrig suite`, `merge` and `diff`, and their flags.
 #pragma once
 
 #include <functional>
@@ -15,30 +15,30 @@ class App;
 
 namespace faultrig {
 
-// Files that are written beside those of the suite's folder; empty: none.
+// The paths of reports to write in addition to the suite's folder. Empty ones are skipped.
 struct SuiteOutputs {
   std::string json;
   std::string junit;
   std::string html;
   std::string markdown;
   std::string metrics;
-  std::string baseline;  // an earlier suite.json, to tell what is new
+  std::string baseline;  // an earlier suite.json to compare with
 };
 
 struct SuiteFlags {
   std::string file = "suite.toml";
   std::string profile;                // empty: what the file names
-  std::vector<std::string> patterns;  // of ids; any of them
+  std::vector<std::string> patterns;  // run the cells whose id matches any of these
   bool last_failed = false;
   int repeat = 1;
   std::optional<std::string> budget;  // "9m"; else that of the profile
   std::string shard;                  // "hash:1/4"; empty: all cells
   std::string earlier;                // a suite.json whose times balance shards
   std::optional<unsigned> jobs;       // cores to use; else all
-  std::optional<std::uint64_t> seed;  // from which fresh seeds are drawn; else drawn
-  bool keeps_seeds = false;           // of simulated cells with an anomaly, in seeds.toml
+  std::optional<std::uint64_t> seed;  // fresh seeds are derived from it; random by default
+  bool keeps_seeds = false;  // add the seeds of simulated cells with an anomaly to seeds.toml
   bool resume = false;
-  bool keeps_all = false;
+  bool keeps_all = false;  // also keep the run folders of cells that passed
   std::string results_folder = "suites";
   SuiteOutputs outputs;
   bool quiet = false;
@@ -58,10 +58,10 @@ struct DiffFlags {
 
 ExitCode suite_command(const SuiteFlags& flags);
 ExitCode merge_command(const MergeFlags& flags);
-// 1 when something is anomalous that was not before, else 0.
+// Prints the differences. Exits with 1 if `after` has an anomaly that `before` lacks, else with 0.
 ExitCode diff_command(const DiffFlags& flags);
 
-// Adds the commands; the one that is chosen sets `command`.
+// Registers the subcommands. If the command line selects one, parsing sets `command`.
 void add_suite_commands(CLI::App& app, std::function<ExitCode()>& command);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// From the cells of a suite to the flags of `faultrig run`.
+// Translates the cells of a suite into the flags of `faultrig run`.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +10,11 @@
 
 namespace faultrig {
 
-// All cells, resolved. What can be refused is refused here: one UsageError names every cell that
-// could not run, and why. Paths in the suite's file are read from its folder.
+// Resolves and validates all cells before any runs. Throws one UsageError that names every cell
+// that cannot run, and why. Paths in the suite's file are relative to its folder.
 std::vector<PlannedCell> plan_cells(const Suite& suite, const std::vector<Cell>& cells);
 
-// The seed of the cell, or one that follows from that of the suite.
+// Sets `cell.seed` to the cell's fixed seed, or else to one derived from `suite_seed`.
 void give_seed(PlannedCell& cell, std::uint64_t suite_seed);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// What a person and a CI system see of a suite, while it runs and afterwards.
+// The progress display and the reports of `faultrig suite` and `faultrig merge`.
 #pragma once
 
 #include <chrono>
@@ -13,36 +13,33 @@
 
 namespace faultrig {
 
-// From the results of a suite to what a person and a CI system get of it; the same for `faultrig
-// suite` and `faultrig merge`.
-
-// The file itself, or that of a suite's folder; of a folder with suites, as --results names it,
-// that of the last one. It may not be there.
+// Returns the suite.json that `path` refers to, which may not exist. `path` is the file itself, a
+// suite's folder, or a --results folder, in which case the latest suite is meant.
 std::filesystem::path results_file(const std::filesystem::path& path);
-// What stands in the file. Throws UsageError.
+// Reads the results of a suite. Throws UsageError.
 SuiteResults results_in_file(const std::filesystem::path& path);
 
-// Read before a suite begins: by then it may be what `latest` points at. Throws UsageError.
+// Reads the --baseline, if there is one. Call it before the suite starts, which changes what
+// `latest` points to. Throws UsageError.
 std::optional<SuiteResults> read_baseline(const SuiteOutputs& outputs);
 
-// The files of the folder, and those that the user names. What cannot be written is said, and is
-// the exit code.
+// Writes the reports into `folder` and to the paths in `outputs`. A failure to write is printed,
+// and returned as the exit code.
 ExitCode write_suite_reports(const SuiteResults& results, const std::filesystem::path& folder,
                              const SuiteOutputs& outputs,
                              const std::optional<SuiteResults>& baseline);
 
-// The verdict, the cells that did not pass, and the first story.
+// Prints the verdict, the cells that did not pass, and the explanation of the first anomaly.
 void print_suite(const SuiteResults& results, const std::filesystem::path& folder, bool is_quiet);
 
 // The progress display of a suite. On a terminal one line is rewritten, and cells that did not pass
 // stay above it; elsewhere, as in CI, there are plain lines, a few thousand at most.
-
 class SuiteDisplay {
  public:
-  // `cells` of them will run.
+  // `cells` is the number of cells that will run.
   SuiteDisplay(std::size_t cells, bool is_quiet);
   void ended(const CellResult& result);
-  // Shows at most a line every while.
+  // Updates the progress line, at a limited rate. `longest` is the longest-running cell.
   void tick(std::size_t running, const std::string& longest);
   // Removes the live line.
   void finish() const;
@@ -57,10 +54,10 @@ class SuiteDisplay {
   std::size_t bad_ = 0;
   std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   std::chrono::steady_clock::time_point next_ = start_;
-  std::chrono::steady_clock::time_point last_end_ = start_;  // of a cell
+  std::chrono::steady_clock::time_point last_end_ = start_;  // when a cell last ended
 };
 
-// "1 min 20 s", "8.3 s".
+// Formats a duration as "1 min 20 s" or "8.3 s".
 std::string duration_words(double seconds);
 
 }  // namespace faultrig

@@ -30,8 +30,7 @@
 
 namespace faultrig {
 
-// The requests that `faultrig try` sends, what it expects of each, and its advice on a mismatch.
-
+// A request that `faultrig try` sends, its expected response, and the advice on a mismatch.
 struct TryStep {
   OperationSpec operation;
   std::optional<Value> expected = {};  // of a read
@@ -405,8 +404,6 @@ class TappedCodec final : public ForwardingCodec {
 };
 
 }  // namespace
-
-// The flags of `faultrig try`.
 
 void add_try_command(CLI::App& app, std::function<ExitCode()>& command) {
   const auto flags = std::make_shared<RunFlags>();

@@ -16,7 +16,7 @@ namespace faultrig {
 
 ExitCode try_command(RunFlags flags);
 
-// Adds the command; when it is chosen it sets `command`.
+// Registers the subcommand. If the command line selects it, parsing sets `command`.
 void add_try_command(CLI::App& app, std::function<ExitCode()>& command);
 
 }  // namespace faultrig

@@ -1,4 +1,5 @@
-// `faultrig grade`: students' work graded by the items of a lab, and one run of it shown at home.
+// `faultrig grade`: grades submissions by the items of a lab, or reproduces one run for a student.
+// It also has the entry point of the workers, and the flags of `grade` and `lab`.
 #include "cli/grade/grade_command.hpp"
 
 #include <fmt/format.h>
@@ -292,8 +293,6 @@ ClassGrades grade_and_report(const Lab& lab, const std::vector<ClassWork>& works
   return result;
 }
 
-// The flags of `faultrig grade` and `faultrig lab`. No logic.
-
 constexpr const char* live_help =
     "Run multithreaded submissions on this host, without a VM or a sandbox; use it only for code "
     "that you trust";
@@ -430,8 +429,6 @@ void add_grade_commands(CLI::App& app, SelectedCommand& command) {
   add_grade(app, command);
   add_lab(app, command);
 }
-
-// The worker process of `faultrig grade`, which grades one submission.
 
 ExitCode grade_one(const GradeFlags& flags) {
   const MemoryLimit limit(max_memory);  // a VM gets more

@@ -1,4 +1,5 @@
-// `faultrig lab check` and `faultrig lab package`.
+// `faultrig lab check` tests whether a lab is fair, by grading its own solutions like submissions.
+// `faultrig lab package` packs it into a zip archive for Gradescope or for students.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -23,8 +24,6 @@
 
 namespace faultrig {
 namespace {
-
-// `faultrig lab check`: is the lab fair? Its own solutions are graded like students' work.
 
 namespace fs = std::filesystem;
 
@@ -230,8 +229,6 @@ ExitCode lab_check_command(const LabFlags& flags) {
   fmt::print("\nthe lab grades its {} solutions as expected\n", solutions.size());
   return ExitCode::valid;
 }
-
-// `faultrig lab package`: a lab as one zip archive, for Gradescope or for students.
 
 ExitCode lab_package_command(const LabFlags& flags) {
   Lab lab = find_lab(flags.lab);

@@ -12,26 +12,22 @@
 
 namespace faultrig {
 
-// What the command line passes to the grader: commands, limits, and what only the live shell can
-// do.
-
-// Throws UsageError for a time or seeds that are none. `signals` must outlive the result.
+// Converts the flags into the options of `grade_class`. Throws UsageError for an invalid time or
+// seeds. `signals` must outlive the result.
 ClassOptions class_options(const GradeFlags& flags, const Lab& lab, const Interruption& signals);
 
-// A class is graded on a machine that can grade all of it: points of some and none of others would
-// be compared. Throws EnvironmentError with the names of what is missing.
+// Throws EnvironmentError, naming the missing tools, unless this host can grade every submission.
+// Grading only a part of a class would be unfair.
 void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works);
 
-// For one submission, of which so many runs go on `at_once`; made below the group `above`, and none
-// where that is empty. Throws EnvironmentError.
+// Creates a cgroup below `above` for a submission with `at_once` parallel runs. Returns nullptr if
+// `above` is empty. Throws EnvironmentError.
 GroupFolder control_group_for(const Lab& lab, const std::string& above, unsigned at_once);
 
-// The hidden seeds of a shipped lab are in every copy of faultrig. A course replaces them with
-// seeds that derive from a secret of its own.
-
-// Replaces each hidden seed with one that selects the same schedule. Knowing some of the new seeds
-// tells nothing about the others. Does nothing if `secret_file` is empty. Throws UsageError if the
-// secret is too short, EnvironmentError if it cannot be read.
+// Replaces each hidden seed with one that is derived from the course's secret and selects the same
+// schedule, because a shipped lab's hidden seeds are in every copy of faultrig. Knowing some of the
+// new seeds reveals nothing about the others. Does nothing if `secret_file` is empty. Throws
+// UsageError if the secret is too short, EnvironmentError if it cannot be read.
 void derive_hidden_seeds(Lab& lab, const std::string& secret_file);
 
 // Prints a warning if the lab's hidden seeds are those of a shipped lab.

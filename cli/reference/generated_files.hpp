@@ -13,9 +13,9 @@ class App;
 
 namespace faultrig {
 
-// Their paths in the repository.
+// Returns the paths of the generated files in the repository.
 std::vector<std::string> generated_file_names();
-// Nothing for any other path.
+// Returns the content of the generated file at `path`, or nothing for any other path.
 std::optional<std::string> generated_file(const CLI::App& app, const std::string& path);
 
 }  // namespace faultrig

@@ -9,10 +9,12 @@
 
 namespace faultrig {
 
-// By name: manifest, plan, suite, lab, and the smaller files beside them.
+// Returns the root key of each format by name: manifest, plan, suite, lab and their auxiliary
+// files.
 const std::map<std::string, Key>& input_formats();
 
-// What a key's `definition` names. Throws std::out_of_range if nothing has that name.
+// Returns the key that a key's `definition` refers to. Throws std::out_of_range for an unknown
+// name.
 const Key& shared_definition(const std::string& name);
 
 // The keys that `--set` takes whatever the target, such as "workload.keys".

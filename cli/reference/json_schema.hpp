@@ -6,7 +6,7 @@
 
 namespace faultrig {
 
-// `format` is a name of input_formats().
+// Returns the schema's text. `format` is a key of input_formats().
 std::string json_schema(const std::string& format);
 
 }  // namespace faultrig

@@ -18,8 +18,8 @@ class ReferencePage {
   void table(const std::vector<std::string>& header,
              const std::vector<std::vector<std::string>>& rows);
 
-  // One table of these keys, which stand at `path` in a file, and then a section for each table
-  // among them. A table that the page already has is only linked to.
+  // Appends a table of these keys, which are at `path` in a file, and then a section for each
+  // nested table. A table that the page already has is only linked to.
   void keys(const std::vector<Key>& keys, const std::string& path, int level = 2);
   // The same under a heading such as `[node]`, after the table's summary.
   void section(const Key& table, const std::string& path, int level = 2);
@@ -37,7 +37,7 @@ class ReferencePage {
   std::vector<Section> sections_;
 };
 
-// Text from elsewhere, such as the help of a flag, without any meaning in Markdown.
+// Escapes plain text, such as the help of a flag, for Markdown.
 std::string markdown_text(const std::string& text);
 
 }  // namespace faultrig

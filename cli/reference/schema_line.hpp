@@ -7,7 +7,8 @@
 
 namespace faultrig {
 
-// The first line of a file in this format, for Taplo, Tombi and the editors that use them.
+// Returns the first line of a file in this format, which tells Taplo, Tombi and the editors that
+// use them where its schema is.
 std::string schema_line(const std::string& format);
 
 // Writes or refreshes the schemas to which the files in `folder` point. Throws EnvironmentError.

@@ -27,12 +27,14 @@
 
 namespace faultrig {
 
-// A plan that shows the bug of `--bug NAME`, without the bug itself and without the verdict that
-// the file expects. A simulation gets targets/SYSTEM/selftest/NAME.toml, and a live run gets
-// plans/NAME.toml with its attempts. Without the latter it gets the workload, options, rules and
-// kinds of faults of the former. Nothing if flags name a plan, no bug or several, another workload
-// without a live plan, or a live search. Throws UsageError for a file that cannot be read.
-std::optional<RunPlan> settings_of_bug(const RunFlags& flags);
+// Returns a plan that triggers the bug of `--bug NAME`, without the bug itself and without the
+// expected verdict. A simulation uses targets/SYSTEM/selftest/NAME.toml. A live run uses
+// plans/NAME.toml with its attempts or, if that is missing, the workload, options, rules and fault
+// kinds of the simulation's plan.
+//
+// Returns nothing if the flags give a plan, not exactly one bug, a live search, or another workload
+// for a bug that has no live plan. Throws UsageError if the file cannot be read.
+std::optional<RunPlan> plan_for_bug(const RunFlags& flags);
 
 namespace {
 
@@ -43,7 +45,7 @@ std::string value_of(const RunFlags& flags, const std::string& flag) {
   return given == flags.fields.end() ? "" : given->second;
 }
 
-// The one bug that flags name, without its node; empty for none and for several.
+// Returns the bug's name without its @node, or an empty string unless the flags give exactly one.
 std::string only_bug(const RunFlags& flags) {
   if (flags.bugs.size() != 1) return "";
   const std::string& bug = flags.bugs.front();
@@ -55,36 +57,39 @@ fs::path folder_of(const std::string& target) {
   return names_manifest(target) ? fs::path(target).parent_path() : targets_folder() / target;
 }
 
-RunPlan for_live_runs(const RunPlan& known, std::string_view backend) {
+// Returns the parts of a simulation's plan that carry over to another backend.
+RunPlan for_live_runs(const RunPlan& bug_plan, std::string_view backend) {
   RunPlan plan;
-  plan.workload = known.workload;
-  plan.workload_options = known.workload_options;
-  plan.target_options = known.target_options;
-  plan.rules = known.rules;
-  for (const char* path : {"run.workload", "check.rules"}) {  // files lie beside the plan
-    if (known.places.contains(path)) plan.places[path] = known.places.at(path);
+  plan.workload = bug_plan.workload;
+  plan.workload_options = bug_plan.workload_options;
+  plan.target_options = bug_plan.target_options;
+  plan.rules = bug_plan.rules;
+  // these files are relative to the plan
+  for (const char* path : {"run.workload", "check.rules"}) {
+    if (bug_plan.places.contains(path)) plan.places[path] = bug_plan.places.at(path);
   }
-  const bool can_all = std::ranges::all_of(known.faults, [&](const std::string& word) {
-    const FaultDescription* fault = find_fault(word);
-    return fault != nullptr && obstacle(*fault, std::string(backend)).empty();
-  });
-  if (!known.faults.empty() && can_all) {
-    plan.faults = known.faults;
+  const bool supports_all_faults =
+      std::ranges::all_of(bug_plan.faults, [&](const std::string& name) {
+        const FaultDescription* fault = find_fault(name);
+        return fault != nullptr && obstacle(*fault, std::string(backend)).empty();
+      });
+  if (!bug_plan.faults.empty() && supports_all_faults) {
+    plan.faults = bug_plan.faults;
     plan.has_given_faults = true;
   }
   return plan;
 }
 
-// Faults that flags name have times of their own.
-void leave_out_faults(RunPlan& plan) {
+// Removes the faults along with their timing, which would not suit those of --faults.
+void clear_faults(RunPlan& plan) {
   plan.faults.clear();
   plan.nemesis_options = {};
   plan.fault_options.clear();
   plan.fault_script.clear();
 }
 
-// Without the spaces around them, and without empty ones.
-std::vector<std::string> items_of_list(std::string_view text) {
+// Splits a comma-separated list, trims the items and drops empty ones.
+std::vector<std::string> split_comma_list(std::string_view text) {
   std::vector<std::string> items;
   for (const std::string_view part : strings::split(text, ',')) {
     if (const auto item = strings::trim(part, " "); !item.empty()) items.emplace_back(item);
@@ -118,6 +123,7 @@ Options& options_of_table(RunPlan& plan, const std::string& table) {
                                fmt::join(shown_backend_names(), ", ")));
 }
 
+// Applies one `--set TABLE.KEY=VALUE`.
 void apply_setting(RunPlan& plan, const std::string& setting) {
   const auto equals = setting.find('=');
   const auto dot = setting.rfind('.', equals);
@@ -141,30 +147,30 @@ void apply_setting(RunPlan& plan, const std::string& setting) {
       .set(stored_key(table, setting.substr(dot + 1, equals - dot - 1)), std::move(value));
 }
 
-// Upwards, since plans count the memory of checkers in megabytes.
-std::uint64_t whole_megabytes(std::uint64_t bytes) {
+// Plans store the checkers' memory limit in megabytes.
+std::uint64_t round_up_to_megabytes(std::uint64_t bytes) {
   constexpr std::uint64_t megabyte = std::uint64_t{1} << 20;
   return (bytes + megabyte - 1) / megabyte * megabyte;
 }
 
-// No place in a file is to blame for what a flag says.
-void said_by_flag(RunPlan& plan, const std::string& path) { plan.places[path] = {}; }
+// Clears a setting's location, so that an error in a flag does not point into the plan file.
+void mark_set_by_flag(RunPlan& plan, const std::string& path) { plan.places[path] = {}; }
 
 void apply_fields(RunPlan& plan, const RunFlags& flags) {
   for (const PlanField& field : plan_fields) {
     const auto given = flags.fields.find(std::string(field.flag));
     if (given == flags.fields.end()) continue;
     set_field(field, given->second, plan);
-    said_by_flag(plan, fmt::format("{}.{}", field.table, field.key));
+    mark_set_by_flag(plan, fmt::format("{}.{}", field.table, field.key));
   }
 }
 
 void apply_faults(RunPlan& plan, const std::string& faults) {
-  said_by_flag(plan, "nemesis.faults");
+  mark_set_by_flag(plan, "nemesis.faults");
   plan.has_given_faults = true;
   plan.fault_script.clear();
   if (plan.nemesis_options.has("scripted")) plan.nemesis_options.set("scripted", false);
-  plan.faults = items_of_list(faults);
+  plan.faults = split_comma_list(faults);
   if (plan.faults.empty()) {
     throw UsageError(fmt::format("--faults `{}` does not contain any fault", faults),
                      "see `faultrig list faults`, or use --faults none to run without faults");
@@ -172,8 +178,8 @@ void apply_faults(RunPlan& plan, const std::string& faults) {
   if (faults == "none") plan.faults.clear();
 }
 
-// Without its bugs a plan is its own control: what it promises is of them.
-void leave_out_bugs(RunPlan& plan) {
+// `--bug none` turns a plan into its own control. The expected verdict was due to the bugs.
+void clear_bugs(RunPlan& plan) {
   if (plan.bugs.empty()) return;
   plan.bugs.clear();
   plan.expected_verdict.clear();
@@ -184,7 +190,7 @@ void leave_out_bugs(RunPlan& plan) {
 void apply_flags(RunPlan& plan, const RunFlags& flags) {
   if (!flags.target.empty()) {
     plan.target = flags.target;
-    said_by_flag(plan, "run.target");
+    mark_set_by_flag(plan, "run.target");
   }
   if (flags.name) {
     if (!is_run_name(*flags.name)) {
@@ -199,64 +205,66 @@ void apply_flags(RunPlan& plan, const RunFlags& flags) {
     CheckBudget budget = budget_of(plan);
     apply_check_limit(*flags.check_limit, budget);
     plan.check_steps = budget.steps;
-    plan.check_bytes = whole_megabytes(budget.bytes);
+    plan.check_bytes = round_up_to_megabytes(budget.bytes);
   }
   if (flags.faults) apply_faults(plan, *flags.faults);
-  if (!flags.bugs.empty()) said_by_flag(plan, "target.bugs");
+  if (!flags.bugs.empty()) mark_set_by_flag(plan, "target.bugs");
   for (const std::string& bug : flags.bugs) {
     if (bug == "none") {
-      leave_out_bugs(plan);
+      clear_bugs(plan);
       continue;
     }
-    for (std::string& name : items_of_list(bug)) plan.bugs.push_back(std::move(name));
+    for (std::string& name : split_comma_list(bug)) plan.bugs.push_back(std::move(name));
   }
   for (const std::string& setting : flags.settings) apply_setting(plan, setting);
   if (!flags.hosts) return;
   if (!traits_of(plan.backend).uses_remote_hosts)
     throw UsageError("--hosts only applies to the ssh backend", "add --backend ssh");
-  // The stored plan repeats the run from anywhere.
+  // An absolute path lets the stored plan run from any folder.
   options_of_table(plan, "ssh").set("hosts_file", std::filesystem::absolute(*flags.hosts).string());
 }
 
+// Returns the shell command that repeats the run, with its secrets concealed.
 std::string command_without_seed(RunFlags flags, const RunPlan& plan) {
   if (!secrets_in("", flags.target).empty()) flags.target = plan.target;
   for (std::string& setting : flags.settings) setting = live::concealed_setting(setting, plan);
   std::string command;
-  for (const std::string& word : command_of_run(flags)) {
-    command += (command.empty() ? "" : " ") + shell_word(word);
+  for (const std::string& argument : command_of_run(flags)) {
+    command += (command.empty() ? "" : " ") + shell_word(argument);
   }
   return command;
 }
 
 }  // namespace
 
-std::optional<RunPlan> settings_of_bug(const RunFlags& flags) {
+std::optional<RunPlan> plan_for_bug(const RunFlags& flags) {
   const std::string bug = only_bug(flags);
   if (bug.empty() || !flags.plan.empty()) return std::nullopt;
-  const std::string named = stored_backend(value_of(flags, "--backend"));
-  const std::string backend = named.empty() ? RunPlan().backend : named;
+  const std::string given_backend = stored_backend(value_of(flags, "--backend"));
+  const std::string backend = given_backend.empty() ? RunPlan().backend : given_backend;
   const BackendTraits traits = traits_of(backend);
   if (flags.search && !traits.is_deterministic) return std::nullopt;
   const fs::path live_file = folder_of(flags.target) / "plans" / (bug + ".toml");
-  std::error_code missing;
-  const bool has_live_plan = !traits.is_deterministic && fs::exists(live_file, missing);
+  std::error_code ignored;
+  const bool has_live_plan = !traits.is_deterministic && fs::exists(live_file, ignored);
   const fs::path file =
       has_live_plan ? live_file : folder_of(flags.target) / "selftest" / (bug + ".toml");
-  if (!fs::exists(file, missing)) return std::nullopt;
+  if (!fs::exists(file, ignored)) return std::nullopt;
   RunPlan plan = read_plan_file(file);
   const std::string workload = value_of(flags, "--workload");
-  const bool is_same = workload == plan.workload || workload == fs::path(plan.workload).filename();
-  if (!workload.empty() && !is_same) {
+  const bool is_same_workload =
+      workload == plan.workload || workload == fs::path(plan.workload).filename();
+  if (!workload.empty() && !is_same_workload) {
     if (!has_live_plan) return std::nullopt;
     plan.workload_options = plan.target_options = {};  // they were chosen for the other workload
   }
   const auto attempts = has_live_plan && !flags.faults ? plan.expected_attempts : 1;
-  if (has_live_plan || named == plan.backend) {
+  if (has_live_plan || given_backend == plan.backend) {
     plan.has_given_faults = true;
   } else {
     plan = for_live_runs(plan, backend);
   }
-  if (flags.faults) leave_out_faults(plan);
+  if (flags.faults) clear_faults(plan);
   plan.name.clear();
   plan.label.clear();
   plan.bugs.clear();
@@ -275,8 +283,8 @@ RunPlan merged_plan(const RunFlags& flags) {
   if (!flags.plan.empty()) {
     plan = find_plan(flags.plan,
                      flags.target.empty() ? TargetComes::in_the_plan : TargetComes::by_a_flag);
-  } else if (std::optional<RunPlan> known = settings_of_bug(flags)) {
-    plan = std::move(*known);
+  } else if (std::optional<RunPlan> bug_plan = plan_for_bug(flags)) {
+    plan = std::move(*bug_plan);
   } else if (backend != flags.fields.end() && traits_of(backend->second).is_simulated) {
     plan.duration = std::chrono::seconds(10);
     plan.rate = 200;
@@ -300,7 +308,7 @@ std::vector<std::string> command_of_run(const RunFlags& flags) {
   add("--faults", flags.faults);
   for (const PlanField& field : plan_fields) {
     const auto given = flags.fields.find(std::string(field.flag));
-    // What a plan expects of several runs is no part of one.
+    // The [expect] flags apply to a whole campaign, not to one run.
     if (given == flags.fields.end() || field.table == "expect") continue;
     command.emplace_back(field.flag);
     if (!type_of(field).empty()) command.push_back(given->second);

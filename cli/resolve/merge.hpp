@@ -1,5 +1,5 @@
-// From the flags of `faultrig run` to what a runner takes. The flags are merged over the plan's
-// file, and no layer below reads them.
+// Turns the flags of `faultrig run` into the inputs of a runner. Flags override the plan file, and
+// no lower layer reads them.
 #pragma once
 
 #include <cstdint>
@@ -10,15 +10,16 @@
 
 namespace faultrig {
 
-// The plan as the user gave it, before any default. Throws UsageError.
+// Returns the plan file with the flags applied, before any defaults. Throws UsageError.
 RunPlan merged_plan(const RunFlags& flags);
 PlanSource source_of(const RunFlags& flags);
 
-// The command line of one run with these flags, without its seed and its output options. It has the
-// secrets that the flags have.
+// Returns the command line of one run with these flags, without its seed and output options.
+// Secrets in the flags are not masked.
 std::vector<std::string> command_of_run(const RunFlags& flags);
 
-// `fresh_seed` is used when neither flags nor plan name one. Throws UsageError.
+// Merges the flags and the plan, and adds the manifest and all defaults. `fresh_seed` is used if
+// neither gives a seed. Throws UsageError.
 Experiment resolve_experiment(const RunFlags& flags, std::uint64_t fresh_seed);
 
 OutputOptions output_options(const RunFlags& flags);

@@ -1,26 +1,10 @@
-// The flags of `faultrig run` that ask for many runs, and those modes on a deterministic backend.
+// The modes of `faultrig run` that make many runs and store only the failures. Each builds its
+// strategy from the flags, runs the campaign with a progress display, and prints a summary.
 #pragma once
 
 #include "campaign/seeds.hpp"
 #include "cli/commands.hpp"
 #include "runner/runner.hpp"
-
-namespace faultrig {
-
-// The modes of `faultrig run` that make many runs and store only failures. Each chooses
-// its strategy from the flags, shows the progress and prints a summary.
-
-ExitCode run_seeds(Runner& runner, const RunFlags& flags);  // also --until-anomaly
-ExitCode run_search(Runner& runner, const RunFlags& flags);
-ExitCode run_hunt(Experiment experiment, const RunFlags& flags);  // --search on a live backend
-ExitCode run_exhaustive(const RunFlags& flags);
-
-// Those of --seeds; else `count` many from `first`. Throws UsageError.
-SeedRange seeds_of(const RunFlags& flags, std::uint64_t first, std::uint64_t count);
-
-}  // namespace faultrig
-
-// The flags of `faultrig run` that ask for a search.
 
 namespace CLI {
 class App;
@@ -28,7 +12,17 @@ class App;
 
 namespace faultrig {
 
-// Behind --seeds and --until-anomaly, which --exhaustive excludes.
+ExitCode run_seeds(Runner& runner, const RunFlags& flags);   // --seeds and --until-anomaly
+ExitCode run_search(Runner& runner, const RunFlags& flags);  // --search on a deterministic backend
+ExitCode run_hunt(Experiment experiment, const RunFlags& flags);  // --search on a live backend
+// --exhaustive. It resolves the plan itself, because it looks for the smallest possible cluster.
+ExitCode run_exhaustive(const RunFlags& flags);
+
+// Returns the range of --seeds, or else `count` seeds from `first`. Throws UsageError.
+SeedRange seeds_of(const RunFlags& flags, std::uint64_t first, std::uint64_t count);
+
+// Registers the flags of --search and --exhaustive. --seeds and --until-anomaly must be registered
+// already, because --exhaustive excludes them.
 void add_search_flags(CLI::App& run, RunFlags& flags);
 
 }  // namespace faultrig
