@@ -8,8 +8,9 @@
 
 namespace faultrig::live {
 
-// `path`, such as "*.balance", has led from `body` to `balances`. They stay as they are unless
-// another field of the rows numbers the accounts, as `id` or "ACC-3" does.
+// Sorts `balances`, which `path` (such as "*.balance") has extracted from `body`, by account. They
+// are returned unchanged unless another field of the rows numbers the accounts, as `id` or "ACC-3"
+// does.
 Value sorted_by_account(const Value& balances, const Value& body, const std::string& path);
 
 }  // namespace faultrig::live

@@ -1,4 +1,4 @@
-// The protocols that clients speak: one table.
+// The table of built-in client protocols, and the choice of a run's client from its manifest.
 #pragma once
 
 #include <filesystem>
@@ -16,20 +16,20 @@ namespace faultrig::live {
 struct ClientProtocol {
   std::string name;                    // "redis"
   std::string summary;                 // one sentence
-  std::vector<std::string> workloads;  // that it has words for; empty: all
-  std::vector<Key> options;            // in [client], beside those that all have
+  std::vector<std::string> workloads;  // the workloads that it supports; empty: all
+  std::vector<Key> options;            // its keys in [client], besides the common ones
   // nullptr: this build lacks the library, whose Debian package is `package`.
   ClientMaker (*make)(const ClientSettings& settings) = nullptr;
   std::string package = {};
 };
 const std::vector<ClientProtocol>& client_protocols();
 
-// What is needed once the run has its folder: where programs of clients may write what they have to
-// say.
+// Returns the client factory once the run has its folder. `log` is the file for the standard error
+// of client programs.
 using ClientSetup = std::function<ClientMaker(const std::filesystem::path& log)>;
 
-// What manifest and plan say of the clients; nullptr where they speak JSON lines. Throws
-// UsageError, with its place.
+// Reads the client configuration of the manifest and the plan. Returns nullptr for the default JSON
+// lines client. Throws UsageError with the location of a mistake.
 ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
                          std::shared_ptr<ClientRun> run = nullptr);
 
@@ -37,8 +37,8 @@ ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
 std::vector<std::string> operations_without_template(const TargetManifest& manifest,
                                                      const RunPlan& plan);
 
-// What the database allows and forbids at the isolation level that its clients ask for, in a
-// sentence; empty where nothing has to be known.
+// Returns a sentence on what the database allows and forbids at the clients' isolation level, or an
+// empty string if there is nothing to point out.
 std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan,
                            const ClientRun& run);
 

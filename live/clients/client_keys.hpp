@@ -5,12 +5,12 @@
 
 namespace faultrig::declared {
 
-Keys address_keys();  // of every client
+Keys address_keys();  // for every client
 Keys client_program_keys();
-Keys protocol_keys();  // of every built-in client
-Keys tls_keys();       // likewise
-Keys outcome_keys();   // of every built-in client but that for JSON lines
-Keys user_keys();      // likewise
+Keys protocol_keys();  // for every built-in client
+Keys tls_keys();       // for every built-in client
+Keys outcome_keys();   // for every built-in client except JSON lines
+Keys user_keys();      // for every built-in client except JSON lines
 // For TLS and every kind of login.
 Keys connection_keys();
 

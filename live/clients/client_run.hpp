@@ -18,10 +18,9 @@
 namespace faultrig::live {
 
 // Collects what the clients send for the operations in flight (harness/transcript.hpp).
-
 class Transcriber {
  public:
-  // A client that has timed out may still write to its own, which nobody reads any more.
+  // Shared, because a client that has timed out may still append to a list that nobody reads.
   using Requests = std::shared_ptr<std::vector<SentRequest>>;
 
   // Nothing is collected until there is a clock.
@@ -32,10 +31,10 @@ class Transcriber {
   void begin(int worker, ProcessId process);
   // The requests of the worker's current operation; never null.
   Requests requests_of(int worker) const;
-  // For clients that write to a Wire. Binary data is left out.
+  // Records the traffic of clients that use a `Wire`. Binary data is left out.
   void note_written(int worker, std::string_view bytes, const Secrets& secrets);
   void note_read(int worker, std::string_view bytes);
-  // Ends the operation of that process. The texts are single lines without HTTP headers.
+  // Ends that process's operation and returns its requests, as single lines without HTTP headers.
   std::vector<SentRequest> finish(ProcessId process, const Secrets& secrets);
 
   SqlSetup sql;
@@ -48,11 +47,12 @@ class Transcriber {
 
 struct SqlAccess;
 
+// The state that all clients of one run share.
 struct ClientRun {
-  // Whether a rejected handshake or login would now be the fault of the configuration, as it is
-  // before the first fault. Empty: never.
+  // Returns whether a rejected handshake or login would now be a configuration error, as it is
+  // before the first fault. If empty, it never is.
   std::function<bool()> is_setup_suspect;
-  // Is told every HTTP request and response as it is on the wire, secrets included. May be empty.
+  // Receives the bytes of every HTTP request and response, including secrets. May be empty.
   std::function<void(bool is_request, std::string_view bytes)> on_http;
   // How often a node has been stopped or started so far. Empty: never.
   std::function<int(const std::string& node)> restarts_of;
@@ -63,12 +63,12 @@ struct ClientRun {
   // MariaDB's innodb_snapshot_isolation at the last login; nothing if the server does not have it.
   std::optional<bool> has_snapshot_isolation;
   bool has_response = false;  // some server has sent some client a byte of its protocol
-  std::string likely_cause;   // if none ever does; may be empty
+  std::string likely_cause;   // a hint to print if no server ever responds; may be empty
 
   bool suspects_setup() const { return is_setup_suspect && is_setup_suspect(); }
 
-  // Stops the run with an EnvironmentError if the configuration is to blame. Otherwise it returns,
-  // and the request fails like any other.
+  // Reports a rejected handshake or login. Throws EnvironmentError, which stops the run, if the
+  // configuration is to blame. Otherwise it returns, and the request fails like any other.
   void note_rejection(const std::string& action, const std::string& node, const std::string& cause,
                       const std::string& hint) const {
     if (!suspects_setup()) return;

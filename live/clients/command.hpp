@@ -1,11 +1,10 @@
-// Clients that are programs of the user's own: each logical client one process on its client
-// machine, requests as lines on its standard input, answers as lines on its standard output. The
-// lines are those that nodes get and send over TCP.
+// Clients that are the user's own programs. Each logical client is one process on its client host,
+// which reads requests from standard input and writes responses to standard output. They are the
+// same JSON lines that nodes exchange over TCP.
 //
-// A program that ends, prints what is no answer or lets five requests in a row time out is ended,
-// and started anew for the next request, which gets ten seconds more. What it prints on standard
-// error goes to `log`. Where the programs of a run end again and again and none has ever answered,
-// the run ends with what they said.
+// If a program exits, prints an invalid response or lets five requests in a row time out, it is
+// restarted for the next request, which gets ten extra seconds. Its standard error goes to `log`.
+// If the programs keep exiting and none has ever responded, the run stops and shows their output.
 #pragma once
 
 #include <chrono>
@@ -19,13 +18,14 @@
 namespace faultrig::live {
 
 struct ClientProgram {
-  // With {node}, {nodes}, {address}, {port}, {peers}, {run}, {timeout_ms}, their forms and the
-  // names of `values`.
+  // May contain {node}, {nodes}, {address}, {port}, {peers}, {run}, {timeout_ms}, their variants,
+  // and the placeholders in `values`.
   std::vector<std::string> command;
   std::filesystem::path log;                       // empty: our own standard error
   std::map<std::string, std::string> values = {};  // {manifest} and the like
-  std::vector<std::string> nodes = {};             // of the run
-  // For so long programs may end before any has answered: a cluster may still look for its leader.
+  std::vector<std::string> nodes = {};             // the names of the run's nodes
+  // How long exits are tolerated before the first response, since the cluster may be electing a
+  // leader.
   std::chrono::milliseconds startup_timeout{3'000};
 };
 

@@ -1,10 +1,10 @@
-// A client that speaks the system's own protocol: from the body of a request to that of its answer,
-// in as many exchanges as the protocol takes.
+// The base of clients that speak a system's native protocol. They turn a workload's request into
+// its response, in as many round trips as the protocol needs.
 //
-// Idea: a Conversation only says what is exchanged, as a coroutine. Deadlines, dropped connections
-// and outcomes are the same for all (talking_client), by one fact that the conversation notes: may
-// anything have left by which the operation could happen? Logging in, looking for the leader or
-// reading within a transaction that is not committed cannot make it happen.
+// A `Conversation` is a coroutine that only implements the exchange. `talking_client` handles
+// deadlines, dropped connections and outcomes for all protocols. To tell `fail` from `info` it
+// needs one fact: may anything have been sent that could make the operation take effect? Logging
+// in, finding the leader and reading in an uncommitted transaction cannot.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -19,58 +19,63 @@
 
 namespace faultrig::live {
 
-// The node said something that the protocol does not have.
+// Thrown if a response violates the protocol.
 struct StrangeAnswer : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// The connection, or the program at its other end, is gone, and the text says why.
+// Thrown if the connection is lost or the program at its other end has exited.
 struct LostPeer : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// One client's session in some protocol. It handles one request at a time.
 class Conversation {
  public:
   virtual ~Conversation() = default;
-  // The answer, a body of the workload; an `error` body where the system refused. Throws
-  // boost::system::system_error or LostPeer when a connection failed, StrangeAnswer,
-  // EnvironmentError.
+  // Sends a workload's request to the node and returns the response body, which is an `error` body
+  // if the system refused. Throws boost::system::system_error or `LostPeer` if the connection
+  // failed, and may throw `StrangeAnswer` or EnvironmentError.
   virtual boost::asio::awaitable<Value> ask(const std::string& node, const Value& body) = 0;
-  // Ends what ask() waits for, which then throws. Nothing is asked any more.
+  // Closes the session for good. A pending `ask` throws.
   virtual void hang_up() = 0;
-  // Ends what ask() waits for, since nobody wants to know any more. True: the next request may go
-  // on with this conversation; else it hangs up.
+  // Cancels the pending `ask`, whose result is no longer needed. Returns true if the session can be
+  // reused, and otherwise closes it.
   virtual bool give_up() {
     hang_up();
     return false;
   }
-  // False if a request to that node needs a new conversation.
+  // Returns false if a request to that node needs a new session.
   virtual bool can_ask(const std::string& /*node*/) const { return true; }
-  // For the next request, beside the usual time limit.
+  // Returns how much longer than the usual timeout the next request may take.
   virtual std::chrono::milliseconds extra_time() const { return {}; }
   // What to add to the error of a request that was sent and has timed out.
   virtual std::string timeout_hint() const { return ""; }
 
+  // Resets the state for a new request of this process.
   void begin(ProcessId process) {
     process_ = process;
     may_have_left_ = false;
     server_.clear();
     lacks("nothing could be sent");
   }
-  // The request has been reported as ended, perhaps as never sent.
+  // Marks the request as already reported, perhaps as never sent, so it must not be sent now.
   void abandon() { is_abandoned_ = true; }
+  // Returns whether anything may have been sent that could make the operation take effect.
   bool may_have_left() const { return may_have_left_; }
-  // For a request that ran out of time before it left, as "not logged in".
+  // Returns why a request that timed out had not been sent, such as "not logged in".
   const char* missing() const { return missing_; }
   // As NodeClient::server.
   const std::string& server() const { return server_; }
 
  protected:
   ProcessId process() const { return process_; }
+  // Records which node the request is actually sent to.
   void goes_to(std::string node) { server_ = std::move(node); }
+  // Sets the reason to report if the request times out before it is sent.
   void lacks(const char* what) { missing_ = what; }
-  // To be called before the first byte that could make the operation happen.
-  // Throws LostPeer if an earlier step ended just as the request ran out of time.
+  // Call this before sending the first byte that could make the operation take effect. Throws
+  // `LostPeer` if the request timed out just as an earlier step ended.
   void leaves() {
     if (is_abandoned_) throw LostPeer("the request was abandoned");
     may_have_left_ = true;
@@ -84,15 +89,15 @@ class Conversation {
   std::string server_;
 };
 
-// An answer that says no; only a definite code is a promise that nothing happened.
+// Returns an `error` body. Only a definite code guarantees that the operation had no effect.
 Value refusal(ErrorCode code, const std::string& text);
-// For a request that the protocol has no words for.
+// Returns the `not_supported` error for a request that this protocol cannot express.
 Value not_served(const Value& body);
 
 using ConversationMaker = std::function<std::shared_ptr<Conversation>(const ClientPlace&)>;
 
-// A client of such conversations. After any failure the next request begins a new one. The
-// secrets of `run` are masked in error texts.
+// Returns a factory of clients that use the sessions from `maker`. After any failure, the next
+// request opens a new session. The secrets of `run` are masked in error messages.
 ClientMaker talking_client(ConversationMaker maker, std::shared_ptr<ClientRun> run = nullptr);
 
 }  // namespace faultrig::live

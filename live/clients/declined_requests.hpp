@@ -12,7 +12,8 @@
 
 namespace faultrig::live {
 
-// By a well-known field, as in {"swapped": false} or {"matchedCount": 0}.
+// Returns whether a well-known field says that nothing changed, as in {"swapped": false} or
+// {"matchedCount": 0}.
 bool reports_no_change(const std::string& body);
 
 // Whether the body says that the lock is taken, as in {"acquired": false}.
@@ -29,9 +30,10 @@ class CasResponses {
     bool is_alone = false, has_current_value = false;
   };
 
-  // For every write and compare-and-set. One that never ends keeps its key out of the learning.
+  // Call this before every write and compare-and-set. If `end` never follows, nothing more is
+  // learned from that key.
   Update begin(const Value& request);
-  // The server has declined a compare-and-set with a status, so its other responses acknowledge.
+  // Records that the server declined a compare-and-set with an error status, so 2xx means success.
   void note_refusal();
   // Whether the body of a 2xx response has a form that is known to acknowledge. Values, IDs and
   // times do not belong to the form; field names, Booleans, zeros, nulls and plain words do.

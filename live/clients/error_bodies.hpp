@@ -6,23 +6,26 @@
 
 namespace faultrig::live {
 
-// An error of GraphQL or JSON-RPC.
+// Returns whether the body is a GraphQL or JSON-RPC error.
 bool reports_errors(const std::string& text);
-// Plain text such as "Error: database is locked", or the page of an uncaught exception.
+// Matches plain text such as "Error: database is locked", or the page of an uncaught exception.
 bool is_error_text(const std::string& text);
-// An envelope such as {"ok": false} or {"status": "error"}, unless it says that the request had
-// been done before.
+// Matches an envelope such as {"ok": false} or {"status": "error"}, unless it says that the request
+// had been done before.
 bool reports_failure(const std::string& text);
-// Such an envelope that names an outage. Any other may only say that a key does not exist.
+// Matches such an envelope if it names an outage. Any other may only mean that a key does not
+// exist.
 bool reports_failed_lookup(const std::string& text);
-// A flag such as {"found": false}, beside which the field of the value is only a placeholder.
+// Matches a flag such as {"found": false}, next to which the value is only a placeholder.
 bool reports_no_value(const std::string& text);
-// A row that a soft delete has marked, as with {"deleted": true} or a time in "deleted_at".
+// Matches a soft-deleted row, which has {"deleted": true} or a time in "deleted_at".
 bool reports_deleted_row(const std::string& text);
-// A code such as "insufficient_funds", which is not the name of a field.
+// Matches a code such as "insufficient_funds", unless it is the name of a field.
 bool reports_lack_of_funds(const std::string& text);
 
+// Matches text that contains "duplicate", "already" or "exists".
 bool speaks_of_duplicate(const std::string& text);
+// Matches text that contains "not found", "no such" or a similar phrase.
 bool says_not_found(const std::string& text);
 
 }  // namespace faultrig::live

@@ -24,7 +24,6 @@ namespace faultrig::live {
 // Translates the requests of the workload `watch` into those of etcd's JSON gateway, and its
 // responses back. The gateway writes bytes in base64 and 64-bit integers as strings, and leaves out
 // every field that is zero.
-
 class EtcdRevisions {
  public:
   // `prefix` goes before every key.
@@ -49,12 +48,10 @@ class EtcdRevisions {
   bool is_serializable_;
 };
 
-// Transactions and locks in etcd's `txn` requests, without I/O.
+// Returns the `txn` request that reads the keys of the steps. Keys in etcd begin with `prefix`.
 //
 // etcd can neither append nor write a key twice in one request. So a transaction that writes first
 // reads all of its keys, and then writes the results if none of these keys has changed.
-
-// The `txn` request that reads the keys of the steps. Keys in etcd begin with `prefix`.
 Value etcd_snapshot_request(const std::string& prefix, const Value& steps, bool is_serializable);
 
 struct EtcdCommit {

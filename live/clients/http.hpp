@@ -16,9 +16,9 @@ namespace faultrig::live {
 
 ClientMaker http_client(const ClientSettings& settings);
 
-// Those that can have a template.
+// Returns the operations that can have a template.
 const std::vector<std::string>& http_operations();
-// Throws UsageError if the workload cannot run with the templates that there are.
+// Throws UsageError if the workload needs a template that the settings lack.
 void expect_http_templates(const ClientSettings& settings);
 
 }  // namespace faultrig::live

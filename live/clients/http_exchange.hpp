@@ -1,5 +1,5 @@
-// One HTTP/1.1 request and its answer, over a connection that stays open. Redirects are told, never
-// followed.
+// One HTTP/1.1 request and its response, over a persistent connection. Redirects are returned to
+// the caller, never followed.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -26,15 +26,15 @@ struct HttpRequest {
 struct HttpAnswer {
   int status = 0;
   std::string body;
-  std::string location;  // of a redirect
+  std::string location;  // the target of a redirect
   std::string etag = {};
-  // Only the end of the connection ended the body, so it may be incomplete (RFC 9112, section 6.3).
+  // The body ended when the connection closed, so it may be incomplete (RFC 9112, section 6.3).
   bool has_no_length = false;
   std::string link = {};  // the values of all Link headers, separated by commas
 };
 
-// Requires a wire that is connected. Throws boost::system::system_error; StrangeAnswer for what is
-// no HTTP, and for a body above 64 MiB.
+// Sends the request over an open connection and returns the response. Throws
+// boost::system::system_error, or `StrangeAnswer` for invalid HTTP or a body above 64 MiB.
 boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& request);
 
 // The same for a response that does not end: returns what has arrived of its body `duration` after

@@ -27,16 +27,17 @@ Value::List row_ids_in(const std::string& body, const std::string& path);
 // page begins with the last element of the one before.
 class PageJoiner {
  public:
-  // Take this before asking for the first page.
+  // Call this before requesting the first page, and pass the result to `join`.
   std::uint64_t version() const { return version_; }
-  // `ids` are those of row_ids_in, for all pages in order.
+  // Returns the elements of all pages, without overlaps. `ids` are those of `row_ids_in`, for all
+  // pages in order.
   Value::List join(std::vector<Value::List> pages, std::uint64_t version_at_start,
                    const Value::List& ids = {});
   // Whether to follow the link of an empty page. A page may be empty because a filter follows its
   // limit, but some lists also link to empty pages for ever. The count spans reads, since each may
   // time out first.
   bool follows_empty_page() { return ++fruitless_pages_ <= max_fruitless_pages; }
-  // The page after an empty one had rows, or was the last.
+  // Call this if the page after an empty one had rows, or was the last.
   void note_end_of_empty_pages() { fruitless_pages_ = 0; }
 
  private:

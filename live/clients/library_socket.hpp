@@ -11,9 +11,8 @@
 
 namespace faultrig::live {
 
-// The socket of a client library that opens and closes it itself: here it is only waited for, so
-// that one thread serves many clients.
-
+// Waits asynchronously on a socket that a client library opens and closes itself, so that one
+// thread can serve many clients.
 class LibrarySocket {
  public:
   explicit LibrarySocket(boost::asio::io_context& loop) : waiting_(loop) {}
@@ -21,12 +20,12 @@ class LibrarySocket {
   LibrarySocket(const LibrarySocket&) = delete;
   LibrarySocket& operator=(const LibrarySocket&) = delete;
 
-  // Until `socket`, which may be another one than before, can be read or else be written. Throws
-  // boost::system::system_error, also when it was or is hung up.
+  // Waits until `socket` is readable, or writable if `to_read` is false. The socket may differ
+  // between calls. Throws boost::system::system_error, also after `hang_up`.
   boost::asio::awaitable<void> wait(int socket, bool to_read);
-  // The same until it can be read or written, whichever comes first.
+  // Waits until it is readable or writable, whichever comes first.
   boost::asio::awaitable<void> wait_for_either(int socket);
-  // Ends a wait. The connection is not to be used any more.
+  // Cancels the wait. The connection must not be used afterwards.
   void hang_up();
   bool is_hung_up() const { return is_hung_up_; }
   // To be called before the library closes the socket; the next wait may be for another connection.
@@ -40,11 +39,8 @@ class LibrarySocket {
   bool is_hung_up_ = false;
 };
 
-// For client libraries that open their sockets themselves: runs them where the client machine's
-// network is.
-
-// Runs `act` with this thread in the network namespace of the client's machine, and comes back,
-// also when it throws. Throws EnvironmentError.
+// Calls `act` with this thread in the network namespace of the client's host, so that a library
+// opens its sockets there. The namespace is restored even if `act` throws. Throws EnvironmentError.
 inline void in_client_space(const ClientPlace& place, const std::function<void()>& act) {
   const int space = place.network.client_space(place.worker);
   if (space < 0) return act();

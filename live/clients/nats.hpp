@@ -14,27 +14,26 @@ namespace faultrig::live {
 
 ClientMaker nats_client(const ClientSettings& settings);
 
-// What a NATS server sends, cut into messages: lines, some of them followed by as many bytes as
-// they say.
-
+// One message from a NATS server: a line, perhaps followed by a payload whose length it gives.
 struct NatsMessage {
   std::string kind;     // "MSG", "HMSG", "PING", "INFO", "-ERR" ...
-  std::string subject;  // of a message; else the rest of the line
+  std::string subject;  // the subject of a MSG or HMSG; otherwise the rest of the line
   int status = 0;       // in the header of an HMSG; 0: none
   std::string data;
 
   friend bool operator==(const NatsMessage&, const NatsMessage&) = default;
 };
 
+// Splits the bytes from a NATS server into messages.
 class NatsReader {
  public:
   void feed(std::string_view bytes) { received_ += bytes; }
-  // Nothing while none is complete. Throws StrangeAnswer for what is no message.
+  // Returns the next complete message, if there is one. Throws `StrangeAnswer` for malformed input.
   std::optional<NatsMessage> next();
 
  private:
   std::string received_;
-  std::size_t at_ = 0;  // before which everything is read
+  std::size_t at_ = 0;  // the offset of the first unparsed byte
 };
 
 }  // namespace faultrig::live

@@ -16,9 +16,9 @@ namespace faultrig::live {
 // UsageError.
 void read_node_addresses(ClientSettings& settings);
 
-// `host` may be a node's address, its name with or without a domain, or a name in `client.hosts`.
-// The port decides if several nodes share the host, or if only one node has it in `client.ports`.
-// Returns an empty string if no node is meant.
+// Returns the name of the node at this host and port, or an empty string if there is none. `host`
+// may be a node's address, its name with or without a domain, or a name in `client.hosts`. The port
+// decides if several nodes share the host, or if only one node has it in `client.ports`.
 std::string node_at(const ClientPlace& place, const ClientSettings& settings, std::string_view host,
                     std::uint16_t port);
 
@@ -28,8 +28,8 @@ std::string node_at(const ClientPlace& place, const ClientSettings& settings, st
 // The name of the node at that address, or else the address.
 std::string name_of_server(const ClientPlace& place, const ClientSettings& settings,
                            const NodeAddress& address);
-// The names for which its certificate may be issued: `client.server_name` if it is given, and
-// otherwise all names of the node and its address. Requires settings with TLS.
+// Returns the names that the server's certificate may have: `client.server_name` if it is given,
+// and otherwise all names of the node and its address. Requires settings with TLS.
 std::vector<std::string> certificate_names(const ClientPlace& place, const ClientSettings& settings,
                                            const NodeAddress& address);
 

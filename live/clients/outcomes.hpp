@@ -1,9 +1,9 @@
-// What the codes of a protocol say of the operation that they answer: a table for each client, each
-// row with the place in the peer's own document or source that says so.
+// Maps each protocol's status and error codes to the outcome of the operation. Every row cites the
+// documentation or source code that justifies it.
 //
-// "It did not happen" is claimed only where such a place says it. What stands in no row is unknown.
-// A manifest may know more of its system: `client.refusals` and `client.unknown` list codes, and so
-// does `client.done` for HTTP. They win over the table.
+// An operation counts as definitely failed only if such a source says so, and an unlisted code is
+// unknown. A manifest can override the table with `client.refusals`, `client.unknown` and, for
+// HTTP, `client.done`.
 #pragma once
 
 #include <initializer_list>
@@ -17,21 +17,22 @@
 
 namespace faultrig::live {
 
+// What a response code implies about the operation.
 enum class Meaning {
   done,
-  refused,   // nothing happened, nor will it
-  conflict,  // the same, since another transaction was there
-  missing,   // the same, since the key does not exist
-  differs,   // the same, since another value is there
-  unknown,
+  refused,   // it had no effect, and never will
+  conflict,  // refused because of a concurrent transaction
+  missing,   // refused because the key does not exist
+  differs,   // refused because the key has a different value
+  unknown,   // it may or may not take effect
 };
 
 struct OutcomeRow {
-  std::string_view code;  // "409"; "5xx": any characters there
+  std::string_view code;  // "409", or "5xx", where x matches any character
   Meaning meaning;
   std::string_view source;
 };
-// The first row that fits counts.
+// The first matching row is used.
 using OutcomeTable = std::span<const OutcomeRow>;
 
 OutcomeTable http_outcomes();      // statuses
@@ -41,12 +42,12 @@ OutcomeTable postgres_outcomes();  // SQLSTATE
 OutcomeTable mysql_outcomes();     // error numbers, SQLSTATE
 OutcomeTable nats_outcomes();      // statuses of messages that the server made
 
+// Classifies response codes by a protocol's table and the manifest's overrides.
 class Outcomes {
  public:
-  // Throws UsageError, with its place, where a list of the manifest is none.
+  // Throws UsageError, with the location, if an override in the manifest is not a valid list.
   Outcomes(OutcomeTable table, const Options& options);
-  // What an answer says has several codes, the most telling first: the first one that is known
-  // decides.
+  // Classifies a response by the first of its codes that is known. Pass the most specific first.
   Meaning of(std::initializer_list<std::string_view> codes) const;
 
  private:
@@ -54,11 +55,11 @@ class Outcomes {
     std::string code;
     Meaning meaning;
   };
-  std::vector<Told> told_;  // by the manifest
+  std::vector<Told> told_;  // the manifest's overrides
   OutcomeTable table_;
 };
 
-// For the answer to the workload. Requires that it was not done.
+// Returns the error code to report to the workload. Requires that `meaning` is not `done`.
 ErrorCode error_of(Meaning meaning);
 
 }  // namespace faultrig::live

@@ -23,11 +23,12 @@ inline constexpr const char* must_be_query = "must_be_query";
 // Turns strings that are integers into numbers, also within lists.
 Value with_numbers(const Value& value);
 
-// `common` has the headers of all requests. Throws std::invalid_argument.
+// Builds the HTTP request that `body` describes. `common` has the headers of all requests. Throws
+// std::invalid_argument.
 HttpRequest raw_http_request(const Value& body, HttpRequest common);
 Value raw_http_answer(const Value& body, const HttpAnswer& answer);
 
-// Empty unless the body has a list `redis`.
+// Returns the arguments in the body's list `redis`, or none if it has no such list.
 std::vector<std::string> raw_redis_command(const Value& body);
 Value raw_redis_answer(const Value& body, const Value& reply);
 

@@ -17,9 +17,10 @@
 
 namespace faultrig::live {
 
+// The secrets of a run, which it masks in text, responses and captured packets.
 class Secrets {
  public:
-  // Also adds the forms that it takes in a URL and in JSON.
+  // Adds a secret, along with its URL-encoded and JSON-escaped forms.
   void add(const std::string& secret);
   void add_all_in(const Options& options);
   std::string masked(std::string text) const;
@@ -42,7 +43,8 @@ std::string secret_variable(const Options& client, std::string_view key, const s
 // A path in the options, which is relative to the manifest's folder. Empty if it is absent.
 std::filesystem::path client_file(const Options& client, std::string_view key,
                                   const std::filesystem::path& folder);
-// The option `key`, or what `key`_env or `key`_file refers to. Throws UsageError.
+// Reads a secret from the option `key`, or from the variable or file that `key`_env or `key`_file
+// names. Returns nothing if none is set. Throws UsageError.
 std::optional<Secret> read_secret(const Options& client, const std::string& key,
                                   const std::filesystem::path& folder);
 // The manifest's options with those of the plan over them. A secret that the plan gives in one way

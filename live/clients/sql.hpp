@@ -1,17 +1,17 @@
-// The workloads in SQL, for every database that speaks it: what is sent in which order. How a
-// statement travels, and the few words in which databases differ, are a session's affair.
+// Implements the workloads in SQL, for any database. A SqlSession sends the statements and hides
+// the differences between dialects.
 //
-// The workload's tables, such as faultrig_bank (account, balance), are made by the first client
-// that misses them; values are JSON text. A transfer reads both balances, computes, and writes
-// them, within one transaction: so it shows what the isolation level allows.
+// The first client that finds the workload's tables missing creates them, such as faultrig_bank
+// (account, balance). Values are JSON text. A transfer reads both balances, computes, and writes
+// them in one transaction, so it exposes what the isolation level allows.
 //
-// A transaction of `txn`, `append`, `long_fork` or `predicate` is one of the database, and
-// sql_forms.hpp has the statements for its steps. Every key is a row, so what only touches other
-// keys never conflicts (a write skew is possible).
+// A transaction of `txn`, `append`, `long_fork` or `predicate` becomes a database transaction, with
+// the statements of sql_forms.hpp. Every key is a row, so transactions on different keys never
+// conflict, and write skew is possible.
 //
-// With `primary` a client asks the node that takes writes. It tries one node a request, so each has
-// the whole time limit, and stays with the first that is no standby. With `read_from` it looks for
-// a standby in the same way, for requests that only read.
+// With `primary`, a client looks for the node that accepts writes. It tries one node per request,
+// so that each gets the full timeout, and stays with the first that is not a standby. With
+// `read_from` it looks for a standby in the same way, for read-only requests.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -39,26 +39,27 @@ struct SqlRows {
   bool is_query = false;                       // the statement has a result set, which may be empty
 };
 
-// The database refused the statement, and with it the transaction: nothing of it happened.
+// Thrown if the database rejected a statement and thus its transaction, which had no effect.
 struct SqlRefusal : std::runtime_error {
   SqlRefusal(const std::string& text, bool may_succeed_later, std::string sqlstate = "")
       : std::runtime_error(text), is_conflict(may_succeed_later), state(std::move(sqlstate)) {}
-  bool is_conflict;   // with another transaction
+  bool is_conflict;   // whether a concurrent transaction caused it
   std::string state;  // its SQLSTATE; may be empty
 };
 
-// Throws what an error of a statement means: SqlRefusal, or LostPeer where nobody knows what came
-// of it; the session is then not to be used any more.
+// Throws the exception for a failed statement: `SqlRefusal` if it definitely had no effect, and
+// otherwise `LostPeer`, after which the session must not be used.
 [[noreturn]] void throw_sql_error(Meaning meaning, const std::string& text, std::string state);
 
 // Throws EnvironmentError unless the level that a session reports, such as "READ-COMMITTED", is the
 // one that was asked for.
 void expect_isolation(const std::string& node, const std::string& wanted, std::string reported);
 
+// A connection to one kind of database.
 class SqlSession {
  public:
   virtual ~SqlSession() = default;
-  // Logged in, or still so. Throws SqlRefusal, boost::system::system_error.
+  // Connects and logs in, unless it still is. Throws `SqlRefusal` or boost::system::system_error.
   virtual boost::asio::awaitable<void> connect(NodeAddress address) = 0;
   virtual boost::asio::awaitable<SqlRows> run(std::string statement) = 0;
   virtual void close() = 0;
@@ -69,12 +70,12 @@ class SqlSession {
     return run(std::move(statement));
   }
 
-  virtual std::string quoted(std::string_view text) = 0;  // as a literal
-  // A statement that finds 1 on a server that takes no writes, else 0.
+  virtual std::string quoted(std::string_view text) = 0;  // returns an SQL string literal
+  // Returns a query that yields 1 on a read-only server, and 0 otherwise.
   virtual std::string standby_question() = 0;
   // The definition of a primary key whose values the server generates.
   virtual std::string generated_key() = 0;
-  // Inserts the row, or replaces the value that the key has.
+  // Returns a statement that inserts the row, or replaces the key's value.
   virtual std::string upsert(const std::string& table, const std::string& key,
                              const std::string& value) = 0;
 };
@@ -90,7 +91,8 @@ struct SqlAccess {
 
 bool has_sql_transactions(std::string_view workload);
 
-// Throws UsageError for an option that is wrong.
+// Returns a factory of clients that run the workload over these sessions. Throws UsageError for an
+// invalid option.
 ClientMaker sql_client(const ClientSettings& settings, SqlDialect dialect, SqlSessionMaker maker);
 
 }  // namespace faultrig::live

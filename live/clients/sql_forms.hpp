@@ -26,7 +26,8 @@ struct SqlLayout {
   std::vector<std::string> tables() const;
   std::string table_of(const Value& key) const;
   std::vector<std::string> schema() const;
-  // The statements add a column and an index on it, drop both, and so on with the next table.
+  // Returns statement `number` of a cycle that adds a column and an index on it, drops both, and
+  // continues with the next table.
   std::string schema_change(std::uint64_t number) const;
 
   SqlDialect dialect;
@@ -36,11 +37,13 @@ struct SqlLayout {
   bool has_several_tables = false;
 };
 
+// One way of writing a step in SQL.
 struct SqlForm {
   std::string name;  // empty: the plainest
   bool by_index = false;
 };
 
+// The forms that a run uses.
 class SqlFormMix {
  public:
   // The forms in `client.forms`, or else those that the seed picks. Throws UsageError.
@@ -48,9 +51,10 @@ class SqlFormMix {
 
   bool has(std::string_view form) const;
   const std::vector<std::string>& names() const { return names_; }
-  // A transaction that only reads takes no locks, so that it also works on a standby.
+  // Picks a random form for the step. A read-only transaction gets none that takes locks, so that
+  // it also works on a standby.
   SqlForm draw(const Value& access, bool is_read_only, Random& rng) const;
-  // False if there is no other form to use in its place, or if it was not in the mix.
+  // Removes a form from the mix. Returns false if it was not in the mix or has no alternative.
   bool drop(const std::string& form);
 
  private:
@@ -63,7 +67,7 @@ bool takes_row_lock(const Value& access, const SqlForm& form);
 // Whether the server does not know the statement's syntax or feature.
 bool is_unsupported_sql(const SqlRefusal& error);
 std::string begin_statement(SqlDialect dialect, const std::string& isolation);
-// "no rows", "1,2", "1 row changed".
+// Summarizes a result as "no rows", "1,2" or "1 row changed".
 std::string sql_result_text(std::string_view statement, const SqlRows& rows);
 
 // The statements of one step. Which one comes next may depend on the result of the last.
@@ -75,9 +79,10 @@ class SqlStep {
 
   bool is_done() const { return next_ == done; }
   const std::string& statement() const { return program_.at(next_).text; }
-  // Throws SqlRefusal if the transaction must be rolled back.
+  // Consumes the result of `statement` and advances. Throws `SqlRefusal` if the transaction must be
+  // rolled back.
   void take(const SqlRows& rows);
-  // Whether the step expected that error, and goes on.
+  // Returns whether the step expected this error and can continue.
   bool recovers_from(const SqlRefusal& error);
   // The access, with what it has read.
   const Value& result() const { return access_; }

@@ -1,8 +1,8 @@
 // Checks the [invariants] of a manifest: queries that must return no rows.
 //
-// Each runs twice a second from a client host, and once more after the final reads. One that holds
-// only eventually runs then, until it returns nothing or its rows have stopped draining. The
-// queries are no part of the history, so they work with every workload.
+// Each runs twice a second from a client host, and once more after the final reads. An invariant
+// that holds only eventually is polled at the end, until it returns no rows or they stop draining.
+// The queries are not part of the history, so they work with every workload.
 #pragma once
 
 #include <memory>
@@ -14,8 +14,9 @@
 
 namespace faultrig::live {
 
-// nullptr if there are none. All must outlive it. It ends the run with a UsageError if the database
-// keeps rejecting a query that has never worked.
+// Returns an observer that checks the invariants, or nullptr if there are none. The arguments must
+// outlive it. It ends the run with a UsageError if the database keeps rejecting a query that has
+// never worked.
 std::unique_ptr<RunObserver> watch_sql_invariants(const TargetManifest& manifest,
                                                   const RunPlan& plan, ClientNetwork& network);
 

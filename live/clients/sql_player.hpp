@@ -14,8 +14,8 @@
 
 namespace faultrig::live {
 
-// The run must have SQL clients, and it and the network must outlive the result. A play throws
-// EnvironmentError if it cannot set up its tables.
+// Returns a function that executes a schedule, and throws EnvironmentError if it cannot set up its
+// tables. The run must have SQL clients, and both arguments must outlive the result.
 PlaySql sql_player(const ClientRun& run, ClientNetwork& network);
 
 }  // namespace faultrig::live

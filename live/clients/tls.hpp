@@ -26,7 +26,7 @@ struct TlsError : std::runtime_error {
   std::string hint;
 };
 
-// Which option to change after an error of OpenSSL that has this text.
+// Returns advice on which option to change after this OpenSSL error message.
 std::string tls_hint(std::string_view error);
 
 class TlsContext {
@@ -34,7 +34,7 @@ class TlsContext {
   // Paths are relative to `folder`. Throws UsageError.
   TlsContext(const Options& options, const std::filesystem::path& folder);
 
-  // The caller owns it. The first of `names` is sent to the server (SNI).
+  // Creates an SSL object, which the caller owns. The first of `names` is sent to the server (SNI).
   ssl_st* new_connection(std::vector<std::string> names) const;
   // False while `connection` is null or its handshake is incomplete. Throws TlsError unless the
   // certificate is trusted and valid for one of `names`, or verification is off.
@@ -50,9 +50,9 @@ class TlsContext {
   bool verifies_;
 };
 
-// For an error code of OpenSSL.
+// Converts an OpenSSL error code into an exception.
 TlsError tls_error(unsigned long code);
-// Whether something has come that nobody has read, such as the notice that the server has closed.
+// Returns whether there is unread input, such as the server's notice that it has closed.
 bool has_unread_tls_input(ssl_st* connection);
 // SHA-1 of the server's certificate, in hexadecimal digits.
 std::string certificate_fingerprint(ssl_st* connection);

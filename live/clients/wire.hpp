@@ -12,7 +12,8 @@
 
 namespace faultrig::live {
 
-// All coroutines throw boost::system::system_error, LostPeer and EnvironmentError.
+// A client's connection to a server. All coroutines may throw boost::system::system_error,
+// `LostPeer` and EnvironmentError.
 class Wire {
  public:
   // What happens if the server turns out to expect TLS and the client has no TLS options.
@@ -31,7 +32,7 @@ class Wire {
   boost::asio::awaitable<void> start_tls();
 
   boost::asio::awaitable<void> write(std::string_view bytes);
-  // What has come, at least a byte; valid until the next call.
+  // Waits for at least one byte and returns what has arrived. It is valid until the next call.
   boost::asio::awaitable<std::string_view> read();
 
   // Whether bytes have come that read() would return at once. Always false with TLS.
@@ -41,6 +42,8 @@ class Wire {
   // connection, sends no request, and leaves the wire closed.
   boost::asio::awaitable<void> expect_running_server();
 
+  // Both close the connection after a TLS problem. They throw EnvironmentError if it should stop
+  // the run as a configuration error, and otherwise `LostPeer`.
   [[noreturn]] void refuse_missing_tls();
   [[noreturn]] void refuse_tls(const TlsError& error);
 

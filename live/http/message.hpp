@@ -1,4 +1,7 @@
-// HTTP/1.1 as text: requests, responses and URLs.
+// Formats and parses HTTP/1.1 messages. I/O and timeouts are left to the caller.
+//
+// message.cpp is the only file that includes Boost.Beast. It uses just the parser, because Beast's
+// streams take a minute to compile.
 #pragma once
 
 #include <cstddef>
@@ -13,16 +16,12 @@
 
 namespace faultrig::live {
 
-// HTTP/1.1 as bytes: what a request looks like, and reading an answer piece by piece. Who carries
-// the bytes, and until when, is the caller's business. Its .cpp is the one file that includes
-// Boost.Beast, of which the parser alone is used: its connections cost a minute of compiling.
-
-// With the length of the body; `headers` are name and value, without line ends.
+// Serializes a request and adds Content-Length. `headers` are names and values without line ends.
 std::string http_request_text(std::string_view method, std::string_view target,
                               const std::vector<std::pair<std::string_view, std::string>>& headers,
                               std::string_view body);
 
-// Something came that is no HTTP, or longer than allowed.
+// Thrown if the input is not valid HTTP or exceeds a size limit.
 struct HttpError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -31,11 +30,12 @@ struct HttpRequestHead {
   std::string method, target;
   std::string host;  // with its port; empty if none or several are named
 };
-// Nothing while the request line and the header fields are incomplete. Throws HttpError, also if
-// they are longer than `max_bytes`.
+// Parses the request line and the header fields, or returns nothing while they are incomplete.
+// Throws HttpError if they are malformed or longer than `max_bytes`.
 std::optional<HttpRequestHead> read_request_head(std::string_view bytes, std::uint32_t max_bytes);
 
-// Interim answers (1xx) are passed over, but for the one that changes the protocol.
+// Parses a response incrementally. It skips interim (1xx) responses, except for 101 Switching
+// Protocols.
 class HttpAnswerReader {
  public:
   struct Limits {
@@ -43,30 +43,30 @@ class HttpAnswerReader {
     std::uint64_t body = 64 << 20;
   };
 
-  // `has_body`: false for the answer to HEAD.
+  // `has_body` is false for the response to HEAD.
   explicit HttpAnswerReader(Limits limits, bool has_body = true);
   ~HttpAnswerReader();
   HttpAnswerReader(HttpAnswerReader&&) noexcept;
   HttpAnswerReader& operator=(HttpAnswerReader&&) noexcept;
 
-  // What has come next. Throws HttpError.
+  // Parses the next received bytes. Throws HttpError.
   void feed(std::string_view bytes);
   // The same, but nothing is read beyond the header: what follows is left in rest().
   void feed_header(std::string_view bytes);
-  // The other side has hung up, which ends the answers that do not say how long they are. Returns
-  // whether the answer is whole. Throws HttpError.
+  // Signals that the peer has closed the connection, which ends a response without a length.
+  // Returns whether the response is complete. Throws HttpError.
   bool end();
 
   bool has_header() const;
   bool is_whole() const;
   int status() const;
-  // Empty when there is none.
+  // Returns the value of a header field, or an empty string if it is absent.
   std::string header(std::string_view name) const;
   // All fields of that name, joined with commas (RFC 9110, 5.3).
   std::string list_header(std::string_view name) const;
   bool keeps_connection() const;
   const std::string& body() const;
-  // What came and was not read.
+  // Returns the bytes that were fed but not parsed.
   const std::string& rest() const { return waiting_; }
 
  private:
@@ -80,9 +80,7 @@ class HttpAnswerReader {
   std::string waiting_;
 };
 
-// Text in the address of an HTTP request.
-
-// `text` as part of a path or a query: letters, digits and -._~ stay as they are.
+// Percent-encodes `text` for a path or a query. Letters, digits and -._~ are kept.
 std::string url_encoded(std::string_view text);
 
 }  // namespace faultrig::live

@@ -1,9 +1,8 @@
-// Pages for a browser on this very machine: 127.0.0.1 and nothing else, GET and nothing else.
+// A web server for a local browser. It listens only on 127.0.0.1 and accepts only GET.
 //
-// A page of the web that has its own name point here (DNS rebinding) is refused by the Host header;
-// no answer may be framed, kept or read as another type than it is, and its policy says what may
-// run in it. One thread: answers are made one after the other, slow or silent browsers hold up
-// nobody.
+// It checks the Host header to prevent DNS rebinding. Responses forbid framing, caching and content
+// sniffing, and carry a Content-Security-Policy. One thread builds the responses one at a time, but
+// a slow or idle connection does not block the others.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +14,8 @@
 
 namespace faultrig::live {
 
-// "/compare?a=1&b=x%20y" in parts, decoded. A name that comes twice counts once, the first time.
+// The decoded parts of a target such as "/compare?a=1&b=x%20y". A repeated parameter keeps its
+// first value.
 struct UrlTarget {
   std::string path;
   std::map<std::string, std::string> query;
@@ -26,8 +26,9 @@ struct WebAnswer {
   int status = 200;  // 200, 204, 303, 404 ...
   std::string body = {};
   std::string type = "text/html; charset=utf-8";
+  // The Content-Security-Policy.
   std::string policy = "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'";
-  std::string location = {};  // of 303
+  std::string location = {};  // the target of a 303 redirect
 };
 
 class WebServer {
@@ -42,8 +43,8 @@ class WebServer {
 
   std::string address() const;  // "http://127.0.0.1:8321/"
   std::uint16_t port() const;
-  // Answers until `should_stop`, which is asked ten times a second. An exception of the answerer is
-  // told to the browser, and the next question is answered.
+  // Serves requests until `should_stop`, which is polled ten times a second, returns true. If the
+  // handler throws, the browser gets the error and the server continues.
   void serve(const std::function<bool()>& should_stop);
 
  private:

@@ -1,4 +1,9 @@
-// The built-in store that client programs are tested against, and its server on loopback.
+// The built-in store that client programs are tested against if the user names no server. It speaks
+// three protocols, which it tells apart by a connection's first bytes:
+//
+//   HTTP         GET, PUT, POST and DELETE; the path is the key, the body the value
+//   Redis        GET SET DEL, SADD SMEMBERS, RPUSH LRANGE, INCRBY
+//   JSON lines   the requests of `register` and `set`, as nodes get them
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -13,40 +18,30 @@
 
 namespace faultrig::live {
 
-// The store that client programs are tried against where there is no server: it keeps what it is
-// given, and answers in three protocols that a connection's first bytes tell apart.
-//
-//   HTTP         GET, PUT, POST and DELETE; the path is the key, the body the value
-//   Redis        GET SET DEL, SADD SMEMBERS, RPUSH LRANGE, INCRBY
-//   JSON lines   the requests of `register` and `set`, as nodes get them
-//
-// Bytes in, bytes out: sockets are somebody else's affair.
-
 struct StoreData {
   std::map<std::string, std::string> values;
   std::map<std::string, std::vector<std::string>> lists;
 };
 
-// What one connection says.
+// The server's side of one connection, in one protocol.
 class StoreTalk {
  public:
   virtual ~StoreTalk() = default;
-  // The answers to all requests that are complete now. Throws std::runtime_error for what is none
-  // of its protocol; the connection then ends.
+  // Consumes received bytes, and returns the responses to all requests that are now complete.
+  // Throws std::runtime_error for malformed input, which ends the connection.
   virtual std::string answer(std::string_view bytes) = 0;
 };
 
-// Chosen by the first byte of a connection; nullptr: the store has no such protocol.
+// Returns the handler for a connection that starts with this byte, or nullptr if no protocol does.
 std::unique_ptr<StoreTalk> store_talk(char first, StoreData& data);
 
-// The built-in store on a port of loopback, for as long as this lives.
-
+// Serves the built-in store on a loopback port for as long as this object exists.
 class StoreServer {
  public:
-  // Serves from the loop, which must not run once this is gone.
+  // The loop must not run after this object is destroyed.
   explicit StoreServer(boost::asio::io_context& loop);
   NodeAddress address() const;
-  // Somebody said what is none of the store's protocols.
+  // Returns whether a client sent something that is in none of the store's protocols.
   bool heard_strange_words() const { return heard_strange_words_; }
 
  private:

@@ -1,10 +1,9 @@
-// Stands between a client and its server, knows no protocol, and makes trouble at the moment that
-// matters: when the request that carries a value nobody else uses goes by, and when its answer
-// does.
+// A TCP proxy between a client and its server that injects a fault at the critical moment: when the
+// request with a unique value passes, or when its response does. It knows no protocol.
 //
-// What counts as *the* answer is learnt from a write that went well. A transaction talks several
-// times after the value has gone by, and only the last word says that it is done; so turns are
-// counted: how often the client spoke again after the server had.
+// A transaction makes several round trips after sending the value, and only the last response
+// confirms it. So the proxy learns from a successful write how many turns to wait, where a turn is
+// the client sending again after the server has.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -20,26 +19,26 @@ namespace faultrig::live {
 
 enum class Trouble {
   none,
-  lose_request,  // the value is not passed on, and the connection ends
-  lose_answer,   // the answer is not passed on, and the connection ends
-  hold_answer,   // until release()
+  lose_request,  // drop the request with the value, and close the connection
+  lose_answer,   // drop the response, and close the connection
+  hold_answer,   // delay the response until release()
 };
 
 class Relay {
  public:
-  // Serves from the loop, which must not run once this is gone.
+  // The loop must not run after this object is destroyed.
   Relay(boost::asio::io_context& loop, NodeAddress server);
   NodeAddress address() const;
 
-  // From now on this text is looked for. The trouble strikes once, in the connection that carries
-  // it; `turns` are those that went_by() counted when all was well.
+  // Starts watching for `text`, and injects the fault once into the connection that carries it.
+  // `turns` is what turns() returned after a successful write.
   void expect(std::string text, Trouble trouble = Trouble::none, int turns = 0);
-  int copies() const { return copies_; }  // of the text, in all connections since expect()
-  int turns() const { return turns_; }    // since the text went by
+  int copies() const { return copies_; }  // how often the text was sent since expect()
+  int turns() const { return turns_; }    // turns since the text was sent
   bool has_injected() const { return has_injected_; }
   void release();
 
-  int connections() const { return connections_; }  // that the client has made, ever
+  int connections() const { return connections_; }  // how many the client has opened in total
 
  private:
   struct Link;

@@ -22,8 +22,7 @@
 
 namespace faultrig::live {
 
-// How the requests of a workload write a value and show it again.
-
+// The requests with which a workload writes a value and reads it back.
 struct TrialWords {
   std::string workload;
   bool takes_text = false;  // values may be anything

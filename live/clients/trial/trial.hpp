@@ -1,9 +1,9 @@
-// Tries clients that somebody has written, against a server that misbehaves on purpose: what a run
-// would only show as a wrong verdict is named here, with what to do.
+// `faultrig client test`: tests a user's client against a server that misbehaves on purpose. It
+// names the mistakes that a run would only show as a wrong verdict, and says how to fix them.
 //
-// What decides is what happened, not how the client is written: it is asked to write a value, the
-// connection fails at the worst moment, and then the value is looked for. A client that said "did
-// not happen" of something that did, or whose value went by twice, is wrong whatever it speaks.
+// The test treats the client as a black box: it is asked to write a value, the connection fails at
+// the worst moment, and then the value is looked up. In any protocol, a client is wrong if it
+// reports a definite failure for a write that took effect, or if it sends the value twice.
 #pragma once
 
 #include <chrono>
@@ -14,6 +14,7 @@
 
 namespace faultrig::live {
 
+// The result of one scenario of the client test.
 struct TrialStep {
   enum class Result { passed, failed, left_out };
   std::string name;  // "the connection ends before the answer"
@@ -22,21 +23,22 @@ struct TrialStep {
   std::string advice;  // what to do about it; may be empty
 };
 
+// The configuration of a client test.
 struct Trial {
-  // Clients of a node that listens there.
+  // Returns a factory of clients for a node at this address.
   std::function<ClientMaker(NodeAddress node)> maker;
   std::string server;                             // "127.0.0.1:5432"; empty: the built-in store
-  std::string workload;                           // empty: the first whose requests are answered
+  std::string workload;                           // empty: the first that the client supports
   std::chrono::milliseconds withhold_for{3'000};  // how long a response is withheld
-  std::chrono::milliseconds timeout{10'000};      // of any other request
-  std::function<void(const TrialStep&)> tell;     // as soon as it is known
+  std::chrono::milliseconds timeout{10'000};      // for all other requests
+  std::function<void(const TrialStep&)> tell;     // receives each result as soon as it is known
 };
 
-// Whether nothing failed. Throws EnvironmentError when a client cannot be started, UsageError for a
-// workload whose requests it does not know.
+// Runs all scenarios and returns whether none failed. Throws EnvironmentError if a client cannot be
+// started, and UsageError for an unsupported workload.
 bool try_clients(const Trial& trial);
 
-// Whose requests it knows.
+// Returns the workloads that the client test supports.
 const std::vector<std::string>& workloads_to_try();
 
 }  // namespace faultrig::live
