@@ -1,5 +1,5 @@
-# One static library a layer; arrows go down only (tests/house/include_rules_test.cpp is the law).
-# Sources are globbed so that adding a file to a room needs no edit here.
+# Each layer is a static library that depends only on lower layers; tests/house/include_rules_test.cpp enforces this.
+# Sources are globbed, so a new file needs no edit here.
 cmake_minimum_required(VERSION 3.25)
 project(faultrig VERSION 0.5.0 LANGUAGES CXX)
 
@@ -17,7 +17,7 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 include(cmake/library.cmake)
 if(NOT PROJECT_IS_TOP_LEVEL)
-  return()  # as a part of another project: the checkers, no programs and no tests
+  return()  # inside another project, build only the checkers
 endif()
 
 find_package(CLI11 REQUIRED)
@@ -37,7 +37,7 @@ endif()
 if(FAULTRIG_ARCHIVE MATCHES "\\.a$")
   list(APPEND shared_libraries nettle bz2 lzma zstd z -Wl,--gc-sections)
 endif()
-# The static programs do without these.
+# Statically linked programs do not link these.
 list(TRANSFORM shared_libraries REPLACE ".+" "$<$<NOT:$<BOOL:$<TARGET_PROPERTY:FAULTRIG_STATIC>>>:\\0>")
 
 # harness/ is two libraries, because reading plans and logs needs less optimization than running simulations.
@@ -57,10 +57,10 @@ set_property(SOURCE live/backends.cpp live/probes.cpp live/machine/image.cpp PRO
 include(cmake/clock_image.cmake)
 find_library(FAULTRIG_YAML yaml-cpp REQUIRED)
 faultrig_layer(compose live/compose DEPENDS faultrig_live ${FAULTRIG_YAML})
-# Clients that speak the protocols of databases: each is there where its library is.
+# Each database client is built only if its library is installed.
 set(client_libraries "")
 set(client_definitions "")
-set(clients_left_out "")
+set(excluded_clients "")
 foreach(client IN ITEMS hiredis:redis pq:postgres mariadb:mysql)
   string(REPLACE ":" ";" client ${client})
   list(GET client 0 library)
@@ -74,11 +74,11 @@ foreach(client IN ITEMS hiredis:redis pq:postgres mariadb:mysql)
     list(APPEND client_definitions FAULTRIG_HAS_${name})
   else()
     message(STATUS "no clients for ${protocol}: lib${library} was not found")
-    list(APPEND clients_left_out live/clients/${protocol}.cpp)
+    list(APPEND excluded_clients live/clients/${protocol}.cpp)
   endif()
 endforeach()
 find_library(FAULTRIG_SSL ssl REQUIRED)
-faultrig_layer(clients live/clients EXCLUDE ${clients_left_out}
+faultrig_layer(clients live/clients EXCLUDE ${excluded_clients}
                DEPENDS faultrig_live Boost::filesystem ${FAULTRIG_SSL} ${FAULTRIG_CRYPTO} ${client_libraries})
 target_compile_definitions(faultrig_clients PRIVATE ${client_definitions})
 if(FAULTRIG_PQ)
@@ -86,13 +86,13 @@ if(FAULTRIG_PQ)
   target_include_directories(faultrig_clients SYSTEM PRIVATE ${FAULTRIG_PQ_HEADERS})
 endif()
 faultrig_layer(host targets/host DEPENDS faultrig_harness Boost::headers)
-# A batch makes GCC take their private classes for those of a header.
+# In a unity build, GCC mistakes their file-local classes for classes in a header.
 if(FAULTRIG_BATCHES AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(faultrig_live PRIVATE -Wno-subobject-linkage)
   target_compile_options(faultrig_host PRIVATE -Wno-subobject-linkage)
 endif()
 
-# The bundled targets: each is a folder of targets/ and a word here. C++ reads the list as well.
+# The reference systems, each named after its folder in targets/. C++ gets this list as bundled_targets.inc.
 set(bundled_targets raft_kv causal_kv bank_2pc dynamo mvcc_kv pb_kv crdt_store paxos_kv message_queue rpc_gateway
                     lock_service mapreduce shard_kv snapshot mutex chain_kv percolator pbft_kv membership elections
                     clocks rate_limiter events file_cache registry blocks spanner tablets chord synod epaxos_kv
@@ -127,7 +127,7 @@ if(other_systems)
   target_link_libraries(faultrig_bundled INTERFACE faultrig_systems)
 endif()
 
-# Models in Lua, where it is; no part of the library of the checkers.
+# Lua support is optional, and is not part of the installed checkers library.
 find_library(FAULTRIG_LUA lua5.4)
 if(FAULTRIG_LUA)
   faultrig_layer(lua checkers/lua DEPENDS faultrig_checkers ${FAULTRIG_LUA})
@@ -146,7 +146,7 @@ faultrig_layer(campaign campaign DEPENDS faultrig_runner Boost::filesystem)
 faultrig_layer(commands cli EXCLUDE cli/main.cpp cli/allocator.cpp cli/launcher.cpp cli/stdio_node.cpp
                DEPENDS faultrig_campaign CLI11::CLI11)
 
-# The program alone, which is all that a run on this machine takes; `faultrig` is it with its helpers.
+# faultrig_program is the main executable. The target `faultrig` also builds its helper programs.
 faultrig_program(faultrig_program cli/main.cpp DEPENDS faultrig_commands ${lua_library})
 set_target_properties(faultrig_program PROPERTIES OUTPUT_NAME faultrig)
 # The linker keeps the first copy of each template instantiation, which must be one that was compiled with -O2.
@@ -159,12 +159,12 @@ endforeach()
 if(FAULTRIG_LUA)
   target_compile_definitions(faultrig_program PRIVATE FAULTRIG_HAS_LUA)
 endif()
-# Simulated runs allocate much, and this allocator takes a tenth off their time.
+# Simulations allocate heavily, and mimalloc takes a tenth off their time.
 add_library(faultrig_allocator INTERFACE)
 find_library(FAULTRIG_MIMALLOC mimalloc)
 if(FAULTRIG_MIMALLOC AND NOT FAULTRIG_SANITIZER)
   target_sources(faultrig_allocator INTERFACE ${PROJECT_SOURCE_DIR}/cli/allocator.cpp)
-  # It replaces functions of the C library, so nothing asks for it by name.
+  # It overrides the C library's functions, so the linker would drop it as unused.
   target_link_libraries(faultrig_allocator INTERFACE
     -Wl,--push-state,--no-as-needed ${FAULTRIG_MIMALLOC} -Wl,--pop-state)
 endif()
@@ -178,7 +178,7 @@ find_library(FAULTRIG_SECCOMP libseccomp.a REQUIRED)
 faultrig_program(faultrig_init live/docker/init_main.cpp live/docker/stock_filter.cpp
                  STATIC DEPENDS faultrig_live ${FAULTRIG_SECCOMP})
 faultrig_program(faultrig_agent live/agent/main.cpp STATIC DEPENDS faultrig_live)
-# Disks that can fail, where libfuse3 is.
+# The file system for disk faults, if libfuse3 is installed.
 find_library(FAULTRIG_FUSE3 fuse3)
 if(FAULTRIG_FUSE3)
   faultrig_program(faultrig_disk live/disk/main.cpp live/disk/passthrough.cpp
@@ -187,22 +187,22 @@ if(FAULTRIG_FUSE3)
   add_dependencies(faultrig faultrig_disk)
 endif()
 faultrig_program(faultrig_helper live/docker/helper_main.cpp STATIC DEPENDS faultrig_live)
-if(NOT FAULTRIG_SANITIZER)  # they travel
+if(NOT FAULTRIG_SANITIZER)  # strip them, because they are copied to other hosts
   target_link_options(faultrig_init PRIVATE -s)
   target_link_options(faultrig_agent PRIVATE -s)
   target_link_options(faultrig_helper PRIVATE -s)
 endif()
-# Runs in containers and on remote hosts take them along.
+# Runs in containers and on remote hosts need these helpers.
 add_dependencies(faultrig faultrig_holder faultrig_init faultrig_helper faultrig_agent)
-# Runs students' work, and takes away from it what it does not need.
+# The sandbox for students' programs.
 faultrig_program(faultrig_confine live/confine/main.cpp live/confine/limits.cpp
                  live/confine/view.cpp STATIC)
 target_link_libraries(faultrig_confine PRIVATE ${FAULTRIG_SECCOMP})
 target_include_directories(faultrig_confine PRIVATE ${PROJECT_SOURCE_DIR})
-target_compile_options(faultrig_confine PRIVATE -fno-sanitize=all)  # its limits would end them
+target_compile_options(faultrig_confine PRIVATE -fno-sanitize=all)  # sanitizers cannot run under its limits
 target_link_options(faultrig_confine PRIVATE -fno-sanitize=all -static -s)
 add_dependencies(faultrig faultrig_confine)
-# The first process of a virtual machine that repeats, and what QEMU is started with.
+# The init process of a deterministic VM, and the library that is loaded into its QEMU.
 faultrig_program(faultrig_guest live/machine/guest_main.cpp STATIC DEPENDS faultrig_live)
 target_link_options(faultrig_guest PRIVATE -s)
 add_library(faultrig_gate MODULE live/machine/gate.cpp)
@@ -225,7 +225,7 @@ add_dependencies(faultrig_program faultrig_backtrace)
 # Runs programs that speak over standard input and output as nodes.
 faultrig_program(faultrig_stdio cli/stdio_node.cpp STATIC DEPENDS faultrig_live faultrig_host)
 add_dependencies(faultrig faultrig_stdio)
-# Only the packages have it: it starts their programs with the C library that they bring along.
+# Only packages use the launcher, which starts their programs with the bundled C library.
 add_executable(faultrig_launcher cli/launcher.cpp)
 target_compile_options(faultrig_launcher PRIVATE -fno-sanitize=all)
 target_link_options(faultrig_launcher PRIVATE -fno-sanitize=all -static -s)
@@ -235,34 +235,34 @@ foreach(target IN LISTS bundled_targets)
   faultrig_name(${target} faultrig_nodes)
 endforeach()
 add_dependencies(faultrig ${bundled_targets})
-add_custom_target(faultrig_local DEPENDS faultrig)  # its earlier name
+add_custom_target(faultrig_local DEPENDS faultrig)  # an alias for existing scripts
 
-# The manifests and plans of the bundled targets travel with their binaries.
+# Data files are both copied into the build folder and installed. First, the targets' manifests and plans.
 file(GLOB_RECURSE manifests CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} targets/*.toml
      targets/*.jsonl targets/*.py targets/*.lua targets/*.sh)
 foreach(manifest IN LISTS manifests)
   configure_file(${manifest} ${PROJECT_BINARY_DIR}/share/faultrig/${manifest} COPYONLY)
 endforeach()
-# So do the kits, for `faultrig init`.
+# The kits, for `faultrig init`.
 file(GLOB_RECURSE kits CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} kits/*)
 foreach(kit IN LISTS kits)
   configure_file(${kit} ${PROJECT_BINARY_DIR}/share/faultrig/${kit} COPYONLY)
 endforeach()
 install(DIRECTORY kits DESTINATION ${CMAKE_INSTALL_DATADIR}/faultrig)
-# And the labs, for `faultrig grade`.
+# The labs, for `faultrig grade`.
 file(GLOB_RECURSE labs CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} labs/*)
-foreach(piece IN LISTS labs)
-  configure_file(${piece} ${PROJECT_BINARY_DIR}/share/faultrig/${piece} COPYONLY)
+foreach(file IN LISTS labs)
+  configure_file(${file} ${PROJECT_BINARY_DIR}/share/faultrig/${file} COPYONLY)
 endforeach()
 install(DIRECTORY labs DESTINATION ${CMAKE_INSTALL_DATADIR}/faultrig)
 configure_file(targets/unpack_packages ${PROJECT_BINARY_DIR}/share/faultrig/targets/unpack_packages COPYONLY)
 install(PROGRAMS targets/unpack_packages DESTINATION ${CMAKE_INSTALL_DATADIR}/faultrig/targets)
 install(DIRECTORY targets/ DESTINATION ${CMAKE_INSTALL_DATADIR}/faultrig/targets
         FILES_MATCHING PATTERN "*.toml" PATTERN "*.jsonl" PATTERN "*.py" PATTERN "*.lua" PATTERN "*.sh")
-# So do the templates of `faultrig init`, and the pieces for CI systems and clusters.
+# The templates of `faultrig init`, and the files for CI systems and clusters.
 file(GLOB_RECURSE integrations CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} integrations/*)
-foreach(piece IN LISTS integrations)
-  configure_file(${piece} ${PROJECT_BINARY_DIR}/share/faultrig/${piece} COPYONLY)
+foreach(file IN LISTS integrations)
+  configure_file(${file} ${PROJECT_BINARY_DIR}/share/faultrig/${file} COPYONLY)
 endforeach()
 install(DIRECTORY integrations/ DESTINATION ${CMAKE_INSTALL_DATADIR}/faultrig/integrations
         USE_SOURCE_PERMISSIONS)

@@ -1,5 +1,5 @@
-# The image that live programs read their clocks through (live/clock/image), linked by hand:
-# it is not part of any program, must not have relocations and takes no sanitizer. x86-64 only.
+# The replacement vDSO through which live programs read their clocks (live/clock/image). It is linked with a custom
+# command, because it is not part of any program and must have no relocations or sanitizers. x86-64 only.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   set(image_folder ${PROJECT_SOURCE_DIR}/live/clock/image)
   file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/clock)

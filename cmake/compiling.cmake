@@ -32,11 +32,11 @@ if(FAULTRIG_CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
                                   CCACHE_SLOPPINESS=pch_defines,time_macros ${FAULTRIG_CCACHE})
 endif()
-# No program knows the folder of its clone, so all clones build the same image for a machine.
+# Keep the checkout's path out of the programs, so that all clones build the same VM image.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Werror=switch -Wnon-virtual-dtor)
-# In a batch, what hides a name of another file hides nothing that its own file knows.
+# In a unity build, -Wshadow would also warn about names from unrelated files.
 if(FAULTRIG_BATCHES AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wshadow=local)
 elseif(NOT FAULTRIG_BATCHES)
@@ -60,12 +60,12 @@ if(FAULTRIG_FUZZ)
   if(NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
     message(FATAL_ERROR "FAULTRIG_FUZZ needs clang's libFuzzer: use `cmake --preset fuzz`")
   endif()
-  # The layers too, or the fuzzer would see which branches a driver takes and nothing of the reader.
+  # Instrument the libraries too, or the fuzzer would get coverage only from its driver.
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # A compiler may take 2 GB (./dev), so it need not collect its garbage early: a tenth of the time.
+  # ./dev allows each compiler 2 GB, so it can collect garbage later, which saves a tenth of the time.
   add_compile_options(--param=ggc-min-heapsize=900000)
   # Checking format strings takes a fifth of the compile time, and `./dev lint` does it.
   find_package(fmt REQUIRED GLOBAL)

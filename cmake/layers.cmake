@@ -1,6 +1,6 @@
 # faultrig_layer(NAME FOLDER [EXCLUDE folder...] [ACROSS_FOLDERS] [DEPENDS target...])
 # The static library faultrig_NAME of every .cpp below FOLDER, which may be a list; headers are found from the root.
-# ACROSS_FOLDERS shapes its batches (batches.cmake).
+# ACROSS_FOLDERS is passed to faultrig_batches (batches.cmake).
 function(faultrig_layer name folders)
   cmake_parse_arguments(PARSE_ARGV 2 layer "ACROSS_FOLDERS" "" "EXCLUDE;DEPENDS")
   list(TRANSFORM folders REPLACE ".+" "${PROJECT_SOURCE_DIR}/\\0/*.cpp")
@@ -26,12 +26,12 @@ function(faultrig_layer name folders)
   endif()
 endfunction()
 
-# Where programs are installed: people call `faultrig` alone, by a link in bin (package.cmake).
+# Programs are installed here. Only `faultrig` gets a link in bin (package.cmake).
 set(programs_folder ${CMAKE_INSTALL_LIBEXECDIR}/faultrig)
 
 # faultrig_program(NAME source... [STATIC] [DEPENDS target...]): an installed executable.
-# STATIC: needs nothing of the machine it runs on, as in an empty container or on a remote host.
-# Sanitizers cannot be linked so.
+# STATIC links it statically, so that it runs in an empty container or on a remote host. Sanitizer builds ignore STATIC,
+# because their runtimes do not support it.
 function(faultrig_program name)
   cmake_parse_arguments(PARSE_ARGV 1 program "STATIC" "" "DEPENDS")
   list(TRANSFORM program_UNPARSED_ARGUMENTS PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE sources)
@@ -51,7 +51,7 @@ function(faultrig_program name)
   install(TARGETS ${name} DESTINATION ${programs_folder})
 endfunction()
 
-# faultrig_name(NAME PROGRAM): another name of a program, by which it knows what it is to be.
+# faultrig_name(NAME PROGRAM): a symbolic link to a program that chooses its role by the name it is called with.
 function(faultrig_name name program)
   set(link ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${name})
   add_custom_command(OUTPUT ${link}

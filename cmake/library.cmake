@@ -1,13 +1,13 @@
 # The checkers, for this project and for others: find_package(faultrig) after an install, or
-# FetchContent. docs/library.md tells how, and names the headers.
-# Global, since targets of another project link what these are.
+# FetchContent. docs/library.md explains both, and lists the public headers.
+# The imported targets are global, because an enclosing project links them too.
 find_package(Threads REQUIRED GLOBAL)
 find_package(fmt REQUIRED GLOBAL)
 find_package(nlohmann_json REQUIRED)
 find_package(Boost 1.74 CONFIG REQUIRED)
 find_library(FAULTRIG_Z z REQUIRED)  # zlib; linked as `z`, since some programs are static
 
-# Debian's fmt has no archive, which programs that are linked statically need.
+# Statically linked programs need a static fmt, which Debian does not ship.
 add_library(faultrig_fmt STATIC ${PROJECT_SOURCE_DIR}/cmake/fmt_archive.cpp)
 target_include_directories(faultrig_fmt PUBLIC
   $<TARGET_PROPERTY:fmt::fmt,INTERFACE_INCLUDE_DIRECTORIES>)
@@ -23,12 +23,12 @@ target_compile_features(faultrig_fmt PUBLIC cxx_std_20)
 set_target_properties(faultrig_fmt PROPERTIES EXPORT_NAME fmt)
 
 faultrig_layer(checkers checkers EXCLUDE checkers/lua DEPENDS faultrig_fmt Threads::Threads)
-# For one source file each (json.cpp, ratio.cpp); none of those who use the library need them.
+# Each is used by one source file (json.cpp, ratio.cpp), so users of the library do not need them.
 target_link_libraries(faultrig_checkers PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> z)
 target_include_directories(faultrig_checkers SYSTEM PRIVATE ${Boost_INCLUDE_DIRS})
 add_library(faultrig::checkers ALIAS faultrig_checkers)
 
-# What another project installs is its own, unless it asks for this.
+# An enclosing project installs the library only if it asks to.
 option(FAULTRIG_INSTALL "Install the library of the checkers" ${PROJECT_IS_TOP_LEVEL})
 if(NOT FAULTRIG_INSTALL)
   return()
@@ -42,7 +42,7 @@ set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/faultrig)
 install(EXPORT faultrig-targets NAMESPACE faultrig:: FILE faultrig-targets.cmake
         DESTINATION ${package_folder} COMPONENT library)
 include(CMakePackageConfigHelpers)
-# What one release promised, later ones keep.
+# Releases with the same major version are backward compatible.
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/faultrig-config-version.cmake
                                  COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_SOURCE_DIR}/cmake/faultrig-config.cmake

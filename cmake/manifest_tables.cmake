@@ -1,4 +1,4 @@
-# The options and planted bugs of a reference system stand once, in its target.toml. These files are made from it:
+# A reference system declares its options and planted bugs only in its target.toml. These files are generated from it:
 #
 #   bugs.hpp     the enumeration Bug (`crdt-merge-sum` is Bug::crdt_merge_sum), the set BugSet and all_bugs()
 #   options.hpp  the struct Config, with a member for each integer option, and config_options() with their ranges

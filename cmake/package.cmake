@@ -23,7 +23,7 @@ install(FILES ${manual_folder}/faultrig OPTIONAL
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
 install(FILES ${manual_folder}/faultrig.fish OPTIONAL
         DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
-# People call this name; everything else is called by faultrig.
+# Only `faultrig` goes on the PATH; it starts the other programs itself.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/package)
 file(CREATE_LINK ../${programs_folder}/faultrig ${PROJECT_BINARY_DIR}/package/faultrig SYMBOLIC)
 install(FILES ${PROJECT_BINARY_DIR}/package/faultrig DESTINATION ${CMAKE_INSTALL_BINDIR})

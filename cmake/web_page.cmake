@@ -1,5 +1,5 @@
-# The script of the page (reports/web, TypeScript) as one file, embedded in the library of the reports.
-# Debian's esbuild bundles it with D3's modules (node-d3-*); where they are missing the page is a still one.
+# Bundles the report's script (reports/web, TypeScript) and embeds it in the reports library. This needs Debian's
+# esbuild and D3 modules (node-d3-*); without them, the report is a static page.
 find_program(FAULTRIG_ESBUILD esbuild)
 find_path(FAULTRIG_D3 d3-zoom/package.json PATHS /usr/share/nodejs /usr/lib/nodejs NO_DEFAULT_PATH
           NO_CMAKE_FIND_ROOT_PATH)
@@ -20,7 +20,7 @@ if(FAULTRIG_ESBUILD AND FAULTRIG_D3)
             --target=es2020 --charset=ascii --legal-comments=none --log-level=warning
             --outfile=${web_folder}/bundle.js
     COMMAND ${CMAKE_COMMAND} -E cat ${web_folder}/notice.js ${web_folder}/bundle.js > ${web_folder}/page.js
-    # The sum comes with the file's name, which must not tell where the clone lies.
+    # The output includes the file's name, so a relative one keeps the checkout's path out of it.
     COMMAND ${CMAKE_COMMAND} -E sha256sum page.js > ${web_folder}/page.sha256
     WORKING_DIRECTORY ${web_folder} DEPENDS ${web_sources} COMMENT "Bundling the page's script" VERBATIM)
   foreach(part IN ITEMS js:page_bundle_bytes sha256:page_bundle_digest)

@@ -1,4 +1,4 @@
-# One test program a layer, mirroring the source tree; a new file is picked up by itself.
+# One test program per layer, mirroring the source tree. New files are found by globbing.
 # `./dev test` builds the target quick_tests and runs the label `quick`. Those tests need no root, no server and no
 # reference system but raft_kv, dynamo and bank_2pc. `./dev test --integration` runs the others too.
 add_custom_target(quick_tests DEPENDS faultrig)
@@ -11,12 +11,12 @@ if(FAULTRIG_GOLD AND NOT FAULTRIG_SANITIZER)
   add_link_options(-fuse-ld=gold)
 endif()
 
-# Where the source and the build lie, as tests say it.
+# Gives tests the paths of the source and build folders.
 add_library(faultrig_folders STATIC folders.cpp)
 set_property(SOURCE folders.cpp PROPERTY COMPILE_DEFINITIONS
   SOURCE_FOLDER="${PROJECT_SOURCE_DIR}" BINARY_FOLDER="${PROJECT_BINARY_DIR}")
 target_include_directories(faultrig_folders PUBLIC ${PROJECT_SOURCE_DIR})
-# Precompiled headers come first on a command line, so they have it among them.
+# A precompiled header must come first, so targets that use one get folders.hpp from it instead.
 target_compile_options(faultrig_folders INTERFACE
   "$<$<NOT:$<BOOL:$<TARGET_PROPERTY:PRECOMPILE_HEADERS_REUSE_FROM>>>:-include${PROJECT_SOURCE_DIR}/tests/folders.hpp>")
 if(COMMAND faultrig_precompile)
@@ -24,7 +24,7 @@ if(COMMAND faultrig_precompile)
                       HEADERS <gtest/gtest.h> <tests/folders.hpp> ${run_headers})
 endif()
 
-# What tests of several layers share.
+# Support code that the tests of several layers share.
 set(shared_support live/live_support.cpp live/loopback_support.cpp live/switch/machines_support.cpp
     live/agent/nft_tables_support.cpp end_to_end/program_support.cpp
     docker/private_engine_support.cpp parity/scenario_support.cpp)
@@ -38,10 +38,10 @@ endif()
 # faultrig_tests(NAME FOLDER [DEPENDS target...] [PROPERTIES property value...]
 #                [IN_CONTAINERS pattern] [INTEGRATION pattern...] [EXCLUDE folder...])
 # Tests are quick unless they match INTEGRATION, a filter of GoogleTest; with `*`, the program is not built for them.
-# Properties are tried with the same cases each time; RC_PARAMS="seed=N" asks for others.
-# Tests that match IN_CONTAINERS share a Docker engine, so ctest knows them as one: NAME.in_containers. resources.json
-# says how many engines and live runs there are at a time. Tests that wait for their turn begin first, those for the
-# engine before all, since they have the longest way: the others go beside them.
+# Property tests use a fixed seed; RC_PARAMS="seed=N" selects another.
+# Tests that match IN_CONTAINERS share a Docker engine, so ctest runs them as one test, NAME.in_containers.
+# resources.json limits the number of concurrent engines and live runs. Tests that queue for a resource get a high COST
+# so that they start first, especially those for the engine, whose queue is the longest.
 function(faultrig_tests name folder)
   cmake_parse_arguments(PARSE_ARGV 2 suite "" "IN_CONTAINERS" "DEPENDS;PROPERTIES;INTEGRATION;EXCLUDE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*_test.cpp
@@ -58,12 +58,12 @@ function(faultrig_tests name folder)
     faultrig_use_headers(${name}_tests faultrig_headers_tests)
   endif()
   list(APPEND suite_PROPERTIES ENVIRONMENT_MODIFICATION "RC_PARAMS=string_prepend:seed=1 ")
-  set(elsewhere Corpus.*)  # checkers.public_histories runs it
+  set(registered_separately Corpus.*)  # checkers.public_histories runs it
   if(suite_IN_CONTAINERS)
     add_test(NAME ${name}.in_containers COMMAND ${name}_tests --gtest_filter=${suite_IN_CONTAINERS})
     set_tests_properties(${name}.in_containers PROPERTIES SKIP_REGULAR_EXPRESSION "NOT TESTED" TIMEOUT 1800
                          RESOURCE_GROUPS engines:1 COST 3000 LABELS docker)
-    string(APPEND elsewhere :${suite_IN_CONTAINERS})
+    string(APPEND registered_separately :${suite_IN_CONTAINERS})
   endif()
   if(suite_PROPERTIES MATCHES "RESOURCE_" AND NOT "COST" IN_LIST suite_PROPERTIES)
     list(APPEND suite_PROPERTIES COST 1000)
@@ -75,12 +75,12 @@ function(faultrig_tests name folder)
   set(discovery ${name}_tests DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60)
   list(JOIN suite_INTEGRATION : integration)
   if(integration)
-    gtest_discover_tests(${discovery} TEST_FILTER ${integration}-${elsewhere}
+    gtest_discover_tests(${discovery} TEST_FILTER ${integration}-${registered_separately}
                          PROPERTIES TIMEOUT ${timeout} ${suite_PROPERTIES})
-    string(APPEND elsewhere :${integration})
+    string(APPEND registered_separately :${integration})
   endif()
   if(NOT integration STREQUAL "*")
-    gtest_discover_tests(${discovery} TEST_FILTER -${elsewhere}
+    gtest_discover_tests(${discovery} TEST_FILTER -${registered_separately}
                          PROPERTIES TIMEOUT ${timeout} ${suite_PROPERTIES} LABELS quick)
     add_dependencies(quick_tests ${name}_tests)
   endif()
@@ -96,7 +96,7 @@ faultrig_tests(sim sim DEPENDS faultrig_harness)
 faultrig_tests(compose compose DEPENDS faultrig_compose faultrig_runner)
 faultrig_tests(live live DEPENDS faultrig_test_support faultrig_clients INTEGRATION RealExt4.* languages/*)
 add_dependencies(live_tests faultrig_agent)
-# Clients of other protocols, and what users write in Lua, as far as this machine has the libraries.
+# Protocol clients and Lua scripts, as far as their libraries are installed.
 faultrig_tests(clients clients DEPENDS faultrig_test_support faultrig_clients)
 if(FAULTRIG_HIREDIS)
   target_compile_definitions(clients_tests PRIVATE FAULTRIG_HAS_HIREDIS)
@@ -121,12 +121,12 @@ faultrig_tests(experiment experiment DEPENDS faultrig_experiment
 faultrig_tests(campaign campaign DEPENDS faultrig_campaign
                INTEGRATION CausalKvRun.* MvccKvRun.* PaxosRun.* Promises.what_is_judged_* All/WorkloadHunt.*/session_*
                            WorkloadBugs.*/bcast_* WorkloadBugs.*/causal_*)
-# Suites of runs: their decisions, and the built program as a user starts it.
+# Suites: unit tests, and tests through the built program.
 faultrig_tests(suite suite DEPENDS faultrig_test_support faultrig_commands
                PROPERTIES RESOURCE_GROUPS runs:1)
 add_dependencies(suite_tests faultrig ${bundled_targets})
-# Labs and grades, and the built program on a folder of submissions. Hostile ones leave little of the machine to
-# live runs, so they take the places of both.
+# Grading: unit tests, and the built program on folders of submissions. Hostile submissions load the host so heavily
+# that these tests take both slots for live runs.
 faultrig_tests(grading grading DEPENDS faultrig_test_support faultrig_commands
                INTEGRATION MitLabs.* ClassOfTen.* GradedThreads.* WorkWithThreads.* SimulatedGoroutines.* SimulatedNode.*
                            LongBuild.* ShippedLabs.* Starters.* StudentModels.* TimeLimits.*
@@ -145,7 +145,7 @@ add_test(NAME grading.raft_variants COMMAND faultrig_program lab check raft --se
 set_tests_properties(grading.raft_variants PROPERTIES LABELS slow RESOURCE_GROUPS runs:2 TIMEOUT 3600)
 # Nodes that are programs in any language.
 faultrig_tests(stepped stepped DEPENDS faultrig_live faultrig_campaign INTEGRATION Kits/* GoCrash.* EndlessPrograms.*)
-# End to end: the built programs, as a user starts them. A live run mostly waits, so two go beside other tests.
+# End-to-end tests of the built programs. Live runs mostly wait, so two can run alongside other tests.
 faultrig_tests(end_to_end end_to_end DEPENDS faultrig_test_support faultrig_commands
                INTEGRATION SimulatedCrash.* GoRaft.* RightRaft.* Mistakes/* Maelstrom.* FailingServer.* LongRun.*
                            LiveSearch.* ModesOfLiveRuns.* Operations.* DiskFaults.* probes/* UsualFaults.* SearchedProgram.*
@@ -167,7 +167,7 @@ add_subdirectory(kubernetes)
 faultrig_tests(vm vm DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RUN_SERIAL TRUE LABELS vm TIMEOUT 1200)
 add_dependencies(vm_tests faultrig faultrig_agent raft_kv dynamo bank_2pc)
-# In a virtual machine that repeats: needs QEMU and Debian's kernel, and is skipped without.
+# In a deterministic VM: needs QEMU and Debian's kernel, and is skipped without them.
 faultrig_tests(machine machine DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RESOURCE_GROUPS runs:2 LABELS machine TIMEOUT 900 COST 2000)
 add_dependencies(machine_tests faultrig raft_kv)
@@ -182,7 +182,7 @@ set_tests_properties(machine.planted_race machine.pairs PROPERTIES
 faultrig_tests(parity parity DEPENDS faultrig_test_support faultrig_live PROPERTIES RESOURCE_GROUPS runs:1
                IN_CONTAINERS *docker*:bridge* INTEGRATION *)
 add_dependencies(parity_tests faultrig raft_kv bank_2pc)
-# Containers, on an engine of their own: root and Debian's docker.io.
+# Containers, on a private engine: needs root and Debian's docker.io.
 faultrig_tests(docker docker DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RESOURCE_GROUPS engines:1 LABELS docker COST 3000)
 add_dependencies(docker_tests faultrig raft_kv dynamo bank_2pc docker_echo_node)
@@ -191,18 +191,18 @@ add_dependencies(docker_tests faultrig raft_kv dynamo bank_2pc docker_echo_node)
 faultrig_tests(package package DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES LABELS package_slow TIMEOUT 900 COST 2000 IN_CONTAINERS PackageImage.*)
 if(NOT FAULTRIG_SANITIZER)
-  set(made ${PROJECT_BINARY_DIR}/package_test)
-  add_test(NAME package.make COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/make ${PROJECT_BINARY_DIR} ${made}/packages)
-  add_test(NAME package.without_libc COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/without_libc ${made}/packages
-           ${made}/without_libc)
-  add_test(NAME package.wheel COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/wheel ${made}/packages ${made}/wheel)
-  add_test(NAME package.wheel_runs_recipes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/wheel ${made}/packages
-           ${made}/recipes --recipes)
+  set(output ${PROJECT_BINARY_DIR}/package_test)
+  add_test(NAME package.make COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/make ${PROJECT_BINARY_DIR} ${output}/packages)
+  add_test(NAME package.without_libc COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/without_libc ${output}/packages
+           ${output}/without_libc)
+  add_test(NAME package.wheel COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/wheel ${output}/packages ${output}/wheel)
+  add_test(NAME package.wheel_runs_recipes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/wheel ${output}/packages
+           ${output}/recipes --recipes)
   set_tests_properties(package.wheel_runs_recipes PROPERTIES FIXTURES_REQUIRED packages SKIP_RETURN_CODE 77
                        LABELS package_slow TIMEOUT 3600 RUN_SERIAL TRUE)
   foreach(suite IN ITEMS bookworm trixie)
-    add_test(NAME package.${suite} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/in_empty_root ${suite} ${made}/packages
-             ${made}/${suite})
+    add_test(NAME package.${suite} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/in_empty_root ${suite} ${output}/packages
+             ${output}/${suite})
   endforeach()
   set_tests_properties(package.make PROPERTIES FIXTURES_SETUP packages LABELS package COST 4000)
   set_tests_properties(package.without_libc package.wheel package.bookworm package.trixie PROPERTIES
@@ -211,7 +211,7 @@ if(NOT FAULTRIG_SANITIZER)
   set_tests_properties(package.bookworm package.trixie package.in_containers PROPERTIES LABELS package_slow)
 endif()
 add_dependencies(package_tests faultrig_package)
-# It goes into an empty image, so it has nothing from elsewhere, sanitizers included.
+# This node runs in an empty image, so it is static and has no sanitizers.
 add_executable(docker_echo_node docker/echo_node.cpp)
 target_compile_options(docker_echo_node PRIVATE -fno-sanitize=all)
 target_link_options(docker_echo_node PRIVATE -fno-sanitize=all -static)
@@ -220,12 +220,12 @@ add_subdirectory(verdicts)  # ordinary programs, and the verdicts that they must
 add_subdirectory(web)  # the page, in a browser
 add_subdirectory(integrations)  # suites on clusters and in CI
 
-# Tests of the host start the program.
+# The tests of targets/host start the node programs.
 if(TARGET targets_tests AND TARGET raft_kv)
   add_dependencies(targets_tests ${bundled_targets})
 endif()
 
-# libFuzzer drivers of the readers: tests/fuzz/NAME_fuzz.cpp -> fuzz_NAME, all of them by `fuzzers`.
+# libFuzzer drivers: tests/fuzz/NAME_fuzz.cpp becomes fuzz_NAME, and the target `fuzzers` builds them all.
 if(FAULTRIG_FUZZ)
   file(GLOB drivers CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/*.cpp)
   foreach(driver IN LISTS drivers)
@@ -252,12 +252,12 @@ if(FAULTRIG_FUZZ)
   add_custom_target(fuzzers DEPENDS ${fuzzers})
 endif()
 
-# Programs whose clocks the tests of live/clock change, in the languages that this machine
-# has; built by hand, since each has its own way and none takes the sanitizer of the preset.
+# Programs whose clocks the tests of live/clock change, in each installed language. They use custom commands, because
+# each needs its own flags and none may inherit the preset's sanitizer.
 set(probe_folder ${CMAKE_CURRENT_SOURCE_DIR}/live/clock/probes)
 set(probe_output ${PROJECT_BINARY_DIR}/probes)
 file(MAKE_DIRECTORY ${probe_output})
-# faultrig_cpp_probe(NAME [header...]): NAME.cpp in each of the ways in which programs are built.
+# faultrig_cpp_probe(NAME [header...]): builds NAME.cpp dynamically, statically, with ASan and with TSan.
 function(faultrig_cpp_probe source)
   foreach(kind IN ITEMS "" _static _asan _tsan)
     set(flags_static -static)
@@ -317,7 +317,7 @@ set_tests_properties(house.tutorials_compile PROPERTIES SKIP_RETURN_CODE 77)
 add_test(NAME systems.tutorials_work COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/follow_extending
          ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/follow_extending)
 set_tests_properties(systems.tutorials_work PROPERTIES SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 3600)
-# Real databases with settings whose outcome is known: minutes, and packages to fetch.
+# Real databases in configurations with known results. These take minutes and download packages.
 add_test(NAME systems.own_manifests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/own_manifests
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/own_manifests)
 add_test(NAME systems.known_truth COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/known_truth
