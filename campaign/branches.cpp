@@ -10,6 +10,7 @@
 #include "checkers/models/catalog.hpp"
 #include "checkers/parallel.hpp"
 #include "experiment/rule_watch.hpp"
+#include "harness/faults/fault_injector.hpp"
 #include "nemesis/script.hpp"
 #include "nemesis/taken_over.hpp"
 #include "reports/words.hpp"
@@ -289,6 +290,16 @@ RunRequest branch_request(const Runner& runner, const Trial& run, const RunBranc
   RunRequest request{run.request.seed, std::move(plan), past_before(future.at, run)};
   request.past.is_required = true;
   return request;
+}
+
+// Another node will be the leader in the next run, so such a fault keeps its role as the target.
+Options repeatable_step(const FaultRecord& fault, Time end) {
+  Options exact = script_step(fault, end);
+  if (!is_leader_kind(fault.kind)) return exact;
+  Options step("", "nemesis.script");
+  step.set("fault", fault.kind);
+  for (const char* name : {"at_ms", "for_ms"}) step.set(name, exact.integer(name, 0, 0, INT64_MAX));
+  return step;
 }
 
 }  // namespace faultrig

@@ -88,6 +88,10 @@ std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run
 // Returns the plan with a name that ends in `label`, and without its expected verdict.
 RunPlan derived_plan(RunPlan plan, const std::string& label);
 
+// Returns the script step that injects this fault in another live run. `end` is the end of the main
+// phase.
+Options repeatable_step(const FaultRecord& fault, Time end);
+
 // Returns whether a check of the plan may have a deadline. Deadlines apply only under the plan's
 // own load, network and clock speed.
 bool may_check_by_time(const RunPlan& plan, const TargetManifest& manifest);

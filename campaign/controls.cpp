@@ -11,7 +11,6 @@
 
 #include "campaign/branches.hpp"
 #include "campaign/campaign.hpp"
-#include "campaign/search_findings.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/promises.hpp"

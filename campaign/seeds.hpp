@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "campaign/campaign.hpp"
-#include "campaign/variation.hpp"
 #include "harness/plan/options.hpp"
 
 namespace faultrig {
@@ -44,8 +43,16 @@ class SeedStrategy : public Strategy {
   std::uint64_t requested_ = 0;
 };
 
+// A source of plans that differ from the user's only in their faults; see search/variation.hpp.
+class FaultVariation {
+ public:
+  virtual ~FaultVariation() = default;
+  virtual RunPlan with_other_faults(std::uint64_t seed) = 0;
+};
+
 struct AttemptOptions {
-  PlanVariation* variation = nullptr;  // if set, varies the faults of every attempt after the first
+  FaultVariation* variation =
+      nullptr;  // if set, varies the faults of every attempt after the first
   // With more than one, the runner must allow several runs at once, and only the attempt that
   // decides the result is kept and printed.
   unsigned threads = 1;

@@ -3,6 +3,7 @@
 #include <csignal>
 #include <random>
 
+#include "campaign/search/variation.hpp"
 #include "campaign/seeds.hpp"
 #include "cli/commands.hpp"
 #include "cli/resolve/merge.hpp"

@@ -20,11 +20,11 @@
 #include <vector>
 
 #include "campaign/campaign.hpp"
+#include "campaign/search/search_findings.hpp"
 #include "campaign/search/search_logs.hpp"
 #include "campaign/search/search_speed.hpp"
-#include "campaign/search_findings.hpp"
+#include "campaign/search/variation.hpp"
 #include "campaign/seeds.hpp"
-#include "campaign/variation.hpp"
 #include "experiment/membership_outcome.hpp"
 #include "reports/search_report.hpp"
 #include "runner/runner.hpp"

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "campaign/ending.hpp"
-#include "campaign/exhaustive/all_orders.hpp"
 #include "campaign/failure_rate.hpp"
+#include "campaign/search/exhaustive.hpp"
 #include "campaign/search/search.hpp"
 #include "campaign/seeds.hpp"
 #include "checkers/history/shown_text.hpp"

@@ -1,6 +1,6 @@
 // The reduced search against its twin, which tries every step everywhere, on nodes that do whatever
 // a hash of all their inputs says.
-#include "campaign/exhaustive/all_orders.hpp"
+#include "campaign/search/exhaustive.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "campaign/variation.hpp"
+#include "campaign/search/variation.hpp"
 
 #include <algorithm>
 #include <set>

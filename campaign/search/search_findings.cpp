@@ -1,4 +1,4 @@
-#include "campaign/search_findings.hpp"
+#include "campaign/search/search_findings.hpp"
 
 #include <fmt/format.h>
 
@@ -180,16 +180,6 @@ std::optional<Time> time_of(const Finding& finding, const Trial& trial) {
 }
 
 }  // namespace
-
-// Another node will be the leader in the next run, so such a fault keeps its role as the target.
-Options repeatable_step(const FaultRecord& fault, Time end) {
-  Options exact = script_step(fault, end);
-  if (!is_leader_kind(fault.kind)) return exact;
-  Options step("", "nemesis.script");
-  step.set("fault", fault.kind);
-  for (const char* name : {"at_ms", "for_ms"}) step.set(name, exact.integer(name, 0, 0, INT64_MAX));
-  return step;
-}
 
 std::vector<std::string> SearchFindings::add(const Trial& trial) {
   const auto attempt = attempts_.find(trial.request.seed);

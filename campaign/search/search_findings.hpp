@@ -15,10 +15,6 @@
 
 namespace faultrig {
 
-// Returns the script step that injects this fault in another live run. `end` is the end of the main
-// phase.
-Options repeatable_step(const FaultRecord& fault, Time end);
-
 // Looks for a small plan that reproduces one finding of a live search, and measures how often it
 // does.
 //

@@ -20,6 +20,7 @@
 #include <string>
 #include <vector>
 
+#include "campaign/seeds.hpp"
 #include "harness/cluster.hpp"
 #include "harness/random.hpp"
 #include "runner/experiment.hpp"
@@ -33,7 +34,7 @@ struct FaultGroup {
 };
 
 // Generates the varied plans of a live search, and those of its preliminary tests.
-class PlanVariation {
+class PlanVariation final : public FaultVariation {
  public:
   // `asked` is the plan as the user gave it, before any default, and `resolved` is what
   // resolve_plan has made of it. No run is longer than `max_duration`, unless `asked` says so.
@@ -78,8 +79,7 @@ class PlanVariation {
   RunPlan speed_test(std::uint64_t seed, int speed, bool has_stalls) const;
   // A node leaves and joins again, with no other fault. Nothing if no plan would change members.
   std::optional<RunPlan> membership_test(std::uint64_t seed) const;
-  // The user's plan with only its faults varied.
-  RunPlan with_other_faults(std::uint64_t seed);
+  RunPlan with_other_faults(std::uint64_t seed) override;
   RunPlan with_everything_varied(std::uint64_t seed);
 
  private:
