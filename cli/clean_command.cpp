@@ -2,7 +2,7 @@
 // what is left, and says so. The same for graders.
 #include <fmt/format.h>
 
-#include "campaign/grade/scratch_room.hpp"
+#include "campaign/grade/grading_folder.hpp"
 #include "cli/commands.hpp"
 #include "live/backends.hpp"
 #include "live/journal.hpp"

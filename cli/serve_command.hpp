@@ -1,4 +1,4 @@
-// The commands that show runs in a browser: `serve`, `show` and `run --live`.
+// The commands that serve runs to a browser: `serve` and `run --live`.
 #pragma once
 
 #include <cstdint>

@@ -9,7 +9,6 @@
 #include <cstdio>
 #include <ctime>
 #include <filesystem>
-#include <map>
 #include <random>
 #include <set>
 
@@ -29,10 +28,8 @@
 #include "harness/errors.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/plan_fields.hpp"
-#include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 #include "live/host/folder_lock.hpp"
-#include "reports/suite/changes.hpp"
 #include "reports/suite/json.hpp"
 #include "reports/words.hpp"
 #include "runner/bundled.hpp"
@@ -190,8 +187,6 @@ SuiteRunOptions run_options(const SuiteFlags& flags, const Suite& suite) {
   return options;
 }
 
-// The flags of `faultrig suite` and its relatives. No logic.
-
 void add_suite_outputs(CLI::App* command, SuiteOutputs& outputs) {
   add(command, "--json", outputs.json, "FILE", "Also write suite.json to this file");
   add(command, "--junit", outputs.junit, "FILE",
@@ -255,88 +250,6 @@ void add_diff(CLI::App& app, SelectedCommand& command) {
       "The earlier suite.json, results folder or run folder")
       ->required();
   add(diff, "after", flags.after, "AFTER", "The later one")->required();
-}
-
-constexpr std::size_t told_shards = 10;
-
-// Links to runs are those of a page in another folder from now on.
-void move_links(SuiteResults& results, const fs::path& from, const fs::path& to) {
-  std::error_code none;
-  const fs::path way = fs::relative(fs::weakly_canonical(from, none), fs::absolute(to), none);
-  for (CellResult& cell : results.cells) {
-    if (!cell.page.empty()) cell.page = (way / cell.page).lexically_normal().string();
-  }
-}
-
-std::string words_of_missing(std::vector<std::string> missing) {
-  const std::size_t count = missing.size();
-  if (count > told_shards) missing.resize(told_shards);
-  return fmt::format("{}{}", fmt::join(missing, ", "),
-                     count > told_shards ? fmt::format(" and {} more", count - told_shards) : "");
-}
-
-// `faultrig diff A B`: what changed from one suite to another, or from one run to another.
-
-using Facts = std::map<std::string, std::string>;
-
-// "[nemesis.partition] duration_ms" -> "5000", for every value of a stored plan.
-Facts facts_of_plan(const fs::path& folder) {
-  Facts facts;
-  for (const PlanTable& table : tables_of(read_plan_file((folder / "plan.toml").string()))) {
-    for (const auto& [key, value] : table.values) {
-      std::string& said = facts[table.header() + " " + toml_key(key)];
-      said += (said.empty() ? "" : ", ") + toml_value(value);
-    }
-  }
-  return facts;
-}
-
-Facts facts_of_verdict(const fs::path& folder) {
-  const StoredResult stored = read_run_result(folder);
-  if (stored.state == StoredResult::State::no_verdict) {
-    return {{"verdict", "none: the run ended before it was checked"}};
-  }
-  Facts facts = {{"verdict", std::string(stored.label())}};
-  if (stored.state != StoredResult::State::judged) return facts;
-  const RunResult& result = stored.result;
-  for (const Verdict& verdict : result.verdicts) {
-    facts["checker " + verdict.checker] = to_string(verdict.validity);
-  }
-  for (const auto& [kind, counts] : result.operations) {
-    facts["operations " + kind] =
-        fmt::format("{} ok, {} failed, {} unknown", counts.ok, counts.fail, counts.info);
-  }
-  facts["faults"] =
-      fmt::format("{} injected, {} took effect", result.faults, result.effective_faults);
-  return facts;
-}
-
-std::size_t print_differences(const char* title, const Facts& before, const Facts& after) {
-  std::set<std::string> names;
-  for (const auto& [name, value] : before) names.insert(name);
-  for (const auto& [name, value] : after) names.insert(name);
-  const auto value_in = [](const Facts& facts, const std::string& name) {
-    const auto found = facts.find(name);
-    return found == facts.end() ? std::string("-") : visible(found->second);
-  };
-  std::size_t told = 0;
-  for (const std::string& name : names) {
-    const std::string left = value_in(before, name), right = value_in(after, name);
-    if (left == right) continue;
-    if (told++ == 0) fmt::print("{}\n", title);
-    fmt::print("  {:<32} {} -> {}\n", visible(name), left, right);
-  }
-  return told;
-}
-
-ExitCode diff_runs(const fs::path& before, const fs::path& after) {
-  const Facts old_verdict = facts_of_verdict(before), new_verdict = facts_of_verdict(after);
-  const std::size_t told = print_differences("Plan", facts_of_plan(before), facts_of_plan(after)) +
-                           print_differences("Outcome", old_verdict, new_verdict);
-  if (told == 0) fmt::print("no difference in plan, verdict or counts\n");
-  const bool is_worse =
-      new_verdict.at("verdict") == "invalid" && old_verdict.at("verdict") != "invalid";
-  return is_worse ? ExitCode::anomaly : ExitCode::valid;
 }
 
 }  // namespace
@@ -404,59 +317,6 @@ void add_suite_commands(CLI::App& app, SelectedCommand& command) {
   add_suite(app, command);
   add_merge(app, command);
   add_diff(app, command);
-}
-
-// `faultrig merge`: results of shards become those of the suite.
-
-ExitCode merge_command(const MergeFlags& flags) {
-  std::vector<SuiteResults> parts(flags.files.size());
-  std::vector<std::string> names;
-  for (const std::string& name : flags.files) names.push_back(results_file(name).string());
-  constexpr unsigned readers = 4;
-  parallel_for(parts.size(), readers, [&](std::size_t i) { parts[i] = results_in_file(names[i]); });
-  refuse_unlike(parts, names);  // before a folder is made
-  const auto baseline = read_baseline(flags.outputs);
-  const SuiteResults& first = parts.front();
-  const std::string name =
-      first.profile.empty() ? first.suite : fmt::format("{}-{}", first.suite, first.profile);
-  const fs::path folder = RunFolder::create(flags.results_folder, name).path();
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    move_links(parts[i], fs::path(names[i]).parent_path(), folder);
-  }
-  SuiteResults whole = merged(std::move(parts));
-  const std::vector<std::string> missing = missing_shards(whole);
-  if (!missing.empty()) {
-    whole.exit_code =
-        static_cast<int>(worse(static_cast<ExitCode>(whole.exit_code), ExitCode::environment));
-  }
-  const ExitCode written = write_suite_reports(whole, folder, flags.outputs, baseline);
-  print_suite(whole, folder, flags.quiet);
-  // The programs of one release for two architectures differ too, so this is not an error.
-  if (whole.builds.size() > 1) {
-    fmt::print(stderr, "warning: these results come from different builds of faultrig {}: {}\n",
-               visible_line(whole.version),
-               visible_line(fmt::format("{}", fmt::join(whole.builds, ", "))));
-  }
-  if (!missing.empty()) {
-    fmt::print(stderr, "missing: the results of {}\n", words_of_missing(missing));
-  }
-  return worse(static_cast<ExitCode>(whole.exit_code), written);
-}
-
-ExitCode diff_command(const DiffFlags& flags) {
-  const bool are_runs = is_run_folder(flags.before) && is_run_folder(flags.after);
-  if (are_runs) return diff_runs(flags.before, flags.after);
-  const auto results = [](const fs::path& path) {
-    if (is_run_folder(path)) {
-      throw UsageError(fmt::format("{} is a run, but the other argument is not", path.string()),
-                       "compare two run folders, or two suites");
-    }
-    return results_in_file(path);
-  };
-  const SuiteResults before = results(flags.before), after = results(flags.after);
-  const SuiteChanges changes = changes_between(before, after);
-  fmt::print("{}", changes_in_words(changes));
-  return has_new_anomaly(changes) ? ExitCode::anomaly : ExitCode::valid;
 }
 
 }  // namespace faultrig

@@ -67,12 +67,4 @@ ItemGrade waiting_item(const LabItem& item);
 ItemGrade check_item(const LabItem& item, const ReadyItem& ready,
                      const std::vector<std::uint64_t>& seeds, const ItemGrading& judging);
 
-// Describes the few messages that reached a node longest after newer ones, one sentence each, in
-// order of arrival. Students seldom expect such messages, and the damage often shows only seconds
-// later, so the explanation of a failure names them.
-std::vector<std::string> late_messages(const MessageLog& log);
-// Does the same for the messages before a run's anomaly. Returns none unless the run was simulated.
-// Cost: the run is simulated once more, and its messages are sorted.
-std::vector<std::string> late_messages(const Runner& runner, const JudgedRun& run);
-
 }  // namespace faultrig

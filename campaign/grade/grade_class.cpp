@@ -9,9 +9,9 @@
 #include <string_view>
 
 #include "campaign/grade/check_item.hpp"
+#include "campaign/grade/grading_folder.hpp"
 #include "campaign/grade/kept_grades.hpp"
-#include "campaign/grade/scratch_room.hpp"
-#include "campaign/grade/seed_look.hpp"
+#include "campaign/grade/seed_result.hpp"
 #include "campaign/grade/time_limits.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/exit_code.hpp"

@@ -8,10 +8,10 @@
 #include <optional>
 
 #include "campaign/grade/check_item.hpp"
-#include "campaign/grade/handed_in.hpp"
 #include "campaign/grade/lab_files.hpp"
-#include "campaign/grade/seed_look.hpp"
+#include "campaign/grade/seed_result.hpp"
 #include "campaign/grade/students_tests.hpp"
+#include "campaign/grade/submission.hpp"
 #include "campaign/grade/threaded_work.hpp"
 #include "campaign/grade/time_limits.hpp"
 #include "checkers/strings.hpp"

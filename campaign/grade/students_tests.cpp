@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "campaign/grade/seed_look.hpp"
+#include "campaign/grade/seed_result.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
 #include "checkers/linearizability/object_judge.hpp"
 #include "checkers/models/catalog.hpp"

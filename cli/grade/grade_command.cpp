@@ -17,9 +17,10 @@
 
 #include "campaign/grade/check_item.hpp"
 #include "campaign/grade/decisions.hpp"
-#include "campaign/grade/handed_in.hpp"
 #include "campaign/grade/lab_files.hpp"
+#include "campaign/grade/late_messages.hpp"
 #include "campaign/grade/students_tests.hpp"
+#include "campaign/grade/submission.hpp"
 #include "campaign/grade/threaded_work.hpp"
 #include "campaign/grade/time_limits.hpp"
 #include "campaign/seeds.hpp"

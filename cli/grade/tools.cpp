@@ -12,7 +12,7 @@
 #include <numeric>
 #include <span>
 
-#include "campaign/grade/handed_in.hpp"
+#include "campaign/grade/submission.hpp"
 #include "campaign/seeds.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"

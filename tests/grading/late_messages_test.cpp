@@ -1,5 +1,5 @@
 // Which messages a failure's explanation calls late.
-#include "campaign/grade/check_item.hpp"
+#include "campaign/grade/late_messages.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <string>
 
-#include "campaign/grade/handed_in.hpp"
+#include "campaign/grade/submission.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig {

@@ -1,5 +1,5 @@
 // How the programs of students ended, out of the record of a run.
-#include "campaign/grade/seed_look.hpp"
+#include "campaign/grade/seed_result.hpp"
 
 #include <gtest/gtest.h>
 

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "campaign/grade/scratch_room.hpp"
+#include "campaign/grade/grading_folder.hpp"
 #include "harness/store.hpp"
 #include "reports/grade_results.hpp"
 #include "tests/end_to_end/program_support.hpp"

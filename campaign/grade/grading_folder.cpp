@@ -1,4 +1,4 @@
-#include "campaign/grade/scratch_room.hpp"
+#include "campaign/grade/grading_folder.hpp"
 
 #include <fcntl.h>
 #include <sys/file.h>

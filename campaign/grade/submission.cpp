@@ -1,9 +1,8 @@
-#include "campaign/grade/handed_in.hpp"
+#include "campaign/grade/submission.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,10 +15,11 @@
 #include <string>
 #include <vector>
 
+#include "campaign/grade/go_build.hpp"
 #include "campaign/grade/kept_grades.hpp"
 #include "campaign/grade/lab.hpp"
 #include "campaign/grade/lab_files.hpp"
-#include "campaign/grade/seed_look.hpp"
+#include "campaign/grade/seed_result.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
 #include "harness/descriptor.hpp"
@@ -31,167 +31,9 @@
 #include "runner/program_target.hpp"
 
 namespace faultrig {
-
-// What grading needs to build Go programs for the simulator: the kits' build tools, and Go's
-// library compiled with the simulated runtime (kits/go-threads/faultrig/simulate).
-//
-// The toolbox is made from faultrig's own files, once for each Go installation, and kept in the
-// user's cache. Every submission is built with its own copy, so none can affect another's build.
-//
-// Cost: 20 to 60 s of CPU time the first time; then a copy of about 50 MB for each build.
-
-// The exit codes of the build tools, besides 0 and 1.
-inline constexpr int needs_newer_go = 3;  // the last line of the output names the version
-inline constexpr int cannot_be_simulated = 4;
-
-// Whether the program is first built for the simulator.
-bool simulates_goroutines(const LabProgram& program, const Lab& lab);
-
-// The `go` of the user's PATH, else of the usual folders; empty if there is none.
-std::filesystem::path find_go();
-
-struct GoBuild {
-  std::filesystem::path goroot;      // which the confined build must see
-  std::filesystem::path toolbox;     // the copy, to be removed after the build
-  std::vector<std::string> command;  // to be run in the work's folder
-};
-
-// Copies the toolbox into `work`, and writes logs into `scratch`. Requires that find_go finds one.
-// Throws EnvironmentError.
-GoBuild prepare_go_build(const LabProgram& program, const std::filesystem::path& work,
-                         const std::filesystem::path& scratch);
-
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr const char* toolbox_in_work = ".faultrig";
-
-// Other packages of the library are compiled by the builds that import them. The second command
-// exits with 4 for an unsupported Go, which each build then reports for itself.
-constexpr const char* toolbox_script = R"sh(
-cd "$1/kit" || exit
-export GOPATH="$1/kit/unused"
-GOCACHE=$1/tool-cache go build -buildvcs=false -o ../bin/ $2 || exit
-rm -r "$1/tool-cache"
-GOCACHE=$1/cache ../bin/simulate -unchecked ./faultrig container/heap container/list context \
-  encoding/gob hash/fnv io/ioutil math/big regexp
-status=$?
-[ $status = 0 ] || [ $status = 4 ]
-)sh";
-
-// The path of the work differs inside and outside of its confinement.
-constexpr const char* build_script = R"sh(
-export GOCACHE="$PWD/.faultrig/cache" PATH="$0/bin:$PWD/.faultrig/bin:$PATH"
-exec "$@"
-)sh";
-
-// Without the user's settings for Go, which the confined builds do not have either.
-std::string run_with_go(const fs::path& go_folder, const std::vector<std::string>& words,
-                        const fs::path& output) {
-  std::vector<std::string> command = {
-      "/usr/bin/env",      "-i",
-      "GOTOOLCHAIN=local", "GOWORK=off",
-      "CGO_ENABLED=0",     fmt::format("PATH={}:{}", go_folder.string(), confined_path)};
-  command.insert(command.end(), words.begin(), words.end());
-  ChildProcesses processes;
-  processes.start(0, command, output);
-  if (processes.wait().exit_code == 0) return read_file(output);
-  throw EnvironmentError("cannot prepare the simulation of goroutines with",
-                         (go_folder / "go").string(), 0,
-                         fmt::format("{}", fmt::join(last_lines(output, 5), "\n")));
-}
-
-// Workers start together, and only one of them is to compile the library.
-Descriptor lock_toolbox(const fs::path& file) {
-  Descriptor lock(::open(file.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600));
-  if (!lock.is_open()) throw EnvironmentError("cannot open", file.string(), errno);
-  while (::flock(lock.get(), LOCK_EX) != 0 && errno == EINTR) {
-  }
-  return lock;
-}
-
-void copy_kit(const std::string& kit, const fs::path& module) {
-  for (const fs::path& file : files_of_kit(kit)) {
-    fs::create_directories((module / file).parent_path());
-    write_file(module / file, read_file(share_folder() / "kits" / kit / file));
-  }
-}
-
-// An autograder has the kit `mit` only if its lab needs it.
-bool has_mit_kit() { return fs::exists(share_folder() / "kits" / mit_kit); }
-
-fs::path cached_toolbox(const fs::path& goroot, const std::string& version,
-                        const fs::path& scratch) {
-  std::uint64_t digest = digest_of(goroot.string() + version + toolbox_script);
-  for (const char* tool : {"go-threads/faultrig/simulate", "mit/faultrig/mit/assemble"}) {
-    digest = digest_of(std::to_string(digest_of_work(share_folder() / "kits" / tool)), digest);
-  }
-  const fs::path place = fs::absolute(cache_folder()) / "go" / fmt::format("{:016x}", digest);
-  if (fs::exists(place)) return place;
-  fs::create_directories(place.parent_path());
-  const Descriptor lock = lock_toolbox(place.parent_path() / "lock");
-  if (fs::exists(place)) return place;
-  const fs::path unfinished = place.string() + ".new";
-  fs::remove_all(unfinished);
-  copy_kit(goroutines_kit, unfinished / "kit");
-  write_file(unfinished / "kit/go.mod", "module lab\n\ngo 1.18\n");
-  std::string programs = "./faultrig/simulate";
-  if (has_mit_kit()) {
-    copy_kit(mit_kit, unfinished / "kit");
-    programs += " ./faultrig/mit/assemble";
-  }
-  run_with_go(goroot / "bin", {"sh", "-c", toolbox_script, "sh", unfinished.string(), programs},
-              scratch / "toolbox.txt");
-  fs::remove_all(unfinished / "kit");
-  fs::rename(unfinished, place);
-  return place;
-}
-
-}  // namespace
-
-bool simulates_goroutines(const LabProgram& program, const Lab& lab) {
-  const bool is_go_build =
-      program.build.size() > 2 && program.build[0] == "go" && program.build[1] == "build";
-  return is_go_build && (program.kit == mit_kit || (program.kit == goroutines_kit && !lab.is_live));
-}
-
-fs::path find_go() {
-  const char* const own = std::getenv("PATH");
-  const std::string path = fmt::format("{}:{}", own == nullptr ? "" : own, confined_path);
-  for (const std::string_view folder : strings::words(path, ":")) {
-    // A relative folder could be inside a submission.
-    if (!folder.starts_with('/')) continue;
-    if (fs::path go = find_in_path("go", std::string(folder).c_str()); !go.empty()) return go;
-  }
-  return {};
-}
-
-GoBuild prepare_go_build(const LabProgram& program, const fs::path& work,
-                         const fs::path& scratch) try {
-  std::istringstream settings(run_with_go(find_go().parent_path(),
-                                          {"sh", "-c", "cd / && go env GOROOT GOVERSION"},
-                                          scratch / "go-env.txt"));
-  std::string goroot, version;
-  std::getline(settings, goroot);
-  std::getline(settings, version);
-  GoBuild build{goroot, work / toolbox_in_work, {"sh", "-c", build_script, goroot}};
-  fs::remove_all(build.toolbox);
-  fs::copy(cached_toolbox(goroot, version, scratch), build.toolbox, fs::copy_options::recursive);
-  if (program.kit == mit_kit) {
-    for (const char* kit : {goroutines_kit, mit_kit}) copy_kit(kit, build.toolbox / "module");
-    build.command.insert(build.command.end(), {"assemble", program.build.back()});
-  } else {
-    build.command.emplace_back("simulate");
-    build.command.insert(build.command.end(), program.build.begin() + 2, program.build.end());
-  }
-  return build;
-} catch (const fs::filesystem_error& error) {
-  throw EnvironmentError("cannot write", error.path1().string(), error.code().value(),
-                         "set XDG_CACHE_HOME if the cache folder is not writable");
-}
-
-namespace {
 
 constexpr std::uintmax_t max_files = 10'000;
 constexpr std::uintmax_t max_bytes = std::uintmax_t{200} << 20;

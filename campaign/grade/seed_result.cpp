@@ -1,4 +1,4 @@
-#include "campaign/grade/seed_look.hpp"
+#include "campaign/grade/seed_result.hpp"
 
 #include <fmt/format.h>
 

@@ -1,0 +1,38 @@
+// What grading needs to build Go programs for the simulator: the kits' build tools, and Go's
+// library compiled with the simulated runtime (kits/go-threads/faultrig/simulate).
+//
+// The toolbox is made from faultrig's own files, once for each Go installation, and kept in the
+// user's cache. Every submission is built with its own copy, so none can affect another's build.
+//
+// Cost: 20 to 60 s of CPU time the first time; then a copy of about 50 MB for each build.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+#include "campaign/grade/lab.hpp"
+
+namespace faultrig {
+
+// The exit codes of the build tools, besides 0 and 1.
+inline constexpr int needs_newer_go = 3;  // the last line of the output names the version
+inline constexpr int cannot_be_simulated = 4;
+
+// Whether the program is first built for the simulator.
+bool simulates_goroutines(const LabProgram& program, const Lab& lab);
+
+// Returns the `go` in the user's PATH or the usual folders, or an empty path if there is none.
+std::filesystem::path find_go();
+
+struct GoBuild {
+  std::filesystem::path goroot;      // which the confined build must see
+  std::filesystem::path toolbox;     // the copy, to be removed after the build
+  std::vector<std::string> command;  // to be run in the work's folder
+};
+
+// Copies the toolbox into `work`, and writes logs into `scratch`. Requires that find_go finds one.
+// Throws EnvironmentError.
+GoBuild prepare_go_build(const LabProgram& program, const std::filesystem::path& work,
+                         const std::filesystem::path& scratch);
+
+}  // namespace faultrig
