@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cassert>
 #include <mutex>
 #include <new>
 #include <stdexcept>
@@ -124,11 +125,11 @@ class CampaignLoop {
   }
 
   void run_batch() {
+    assert(finished_.empty() && "earlier runs are counted before the strategy chooses more");
     const std::uint64_t invalid = tally_.invalid;
     batch_ = strategy_.next_batch(tally_);
     if (tally_.invalid < invalid) throw std::logic_error("a strategy has dropped an invalid run");
     is_over_ = batch_.empty();
-    finished_.clear();
     next_ = 0;
     end_ = batch_.size();
     const std::size_t threads = std::min<std::size_t>(options_.threads, batch_.size());
@@ -231,6 +232,7 @@ class CampaignLoop {
   // Counts the finished run with the lowest index. The caller holds `mutex_`, or is the only
   // thread.
   void count_next() {
+    assert(!finished_.empty());
     auto first = finished_.extract(finished_.begin());
     const std::size_t index = first.key();
     FinishedRun& run = first.mapped();
@@ -299,8 +301,8 @@ void ignore_goals(RunResult& result) {
 Validity validity_of(const Tally& tally) {
   if (tally.invalid > 0) return Validity::invalid;
   const std::uint64_t weak = tally.weak_seeds.size();
-  const bool is_inconclusive = tally.valid == 0 || !tally.doubt.empty() ||
-                               !tally.unconfirmed.empty() || tally.suspicious_variants > 0 ||
+  const bool is_inconclusive = tally.valid == 0 || tally.doubt || !tally.unconfirmed.empty() ||
+                               tally.suspicious_variants > 0 ||
                                tally.unknown - tally.unknown_variants > weak ||
                                !are_few(weak, tally.runs() - tally.variants);
   return is_inconclusive ? Validity::unknown : Validity::valid;
@@ -332,6 +334,15 @@ bool showed_too_little(std::span<const Verdict> verdicts) {
     is_weak = true;
   }
   return is_weak;
+}
+
+std::optional<NondeterministicNode> find_nondeterministic_node(const RunRecord& record) {
+  for (const NodeRecord& node : record.nodes) {
+    if (!node.end_causes.contains(EndCause::differing_answers)) continue;
+    return NondeterministicNode{node.name,
+                                node.deaths.empty() ? node.down_at_end : node.deaths.front()};
+  }
+  return std::nullopt;
 }
 
 }  // namespace faultrig

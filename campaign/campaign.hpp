@@ -76,6 +76,18 @@ enum class RunRole {
   abandoned,
 };
 
+// A reason why a campaign is at best unknown, even if all its runs are valid.
+struct CampaignDoubt {
+  enum class Cause {
+    nondeterminism,  // the program's runs cannot be reproduced
+    incomplete,      // the runs did not test what they were meant to
+    suspected_bug,   // a possible bug was neither confirmed nor ruled out
+    error,           // a problem with the setup or the host ended the campaign
+  };
+  Cause cause;
+  std::string message;  // for the user
+};
+
 // The accumulated results of a campaign.
 struct Tally {
   CampaignRules rules;
@@ -104,7 +116,7 @@ struct Tally {
 
   bool was_cancelled = false;
   std::exception_ptr error = {};  // set if an exception ended the campaign after an invalid run
-  std::string doubt = {};         // see Strategy::doubt
+  std::optional<CampaignDoubt> doubt = {};  // see Strategy::doubt
 
   std::uint64_t runs() const { return valid + invalid + unknown; }
 };
@@ -138,7 +150,7 @@ class Strategy {
   // Called once the run has been counted, never concurrently. Returns false to end the campaign.
   virtual bool learn(std::size_t /*index*/, const RunResult&) { return true; }
   // Returns why the campaign cannot be valid even if all its runs are, or nothing.
-  virtual std::string doubt() const { return ""; }
+  virtual std::optional<CampaignDoubt> doubt() const { return std::nullopt; }
 };
 
 struct CampaignOptions {
@@ -155,14 +167,14 @@ struct CampaignOptions {
 // campaign, and is rethrown unless some run was invalid; see Tally::error.
 Tally run_campaign(Runner& runner, Strategy& strategy, const CampaignOptions& options);
 
-// If a node responded differently to the same input, returns its name and the first two lines that
-// differed. Such a program cannot be searched, because no run of it can be reproduced.
-inline std::string difference_within(const RunRecord& record) {
-  for (const NodeRecord& node : record.nodes) {
-    if (!node.end_causes.contains(EndCause::differing_answers)) continue;
-    return node.name + ": " + (node.deaths.empty() ? node.down_at_end : node.deaths.front());
-  }
-  return "";
-}
+// Evidence that a node responded differently to the same input. Such a program cannot be searched,
+// because no run of it can be reproduced.
+struct NondeterministicNode {
+  std::string name;
+  std::string difference;  // the first two lines that differed
+
+  std::string message() const { return name + ": " + difference; }
+};
+std::optional<NondeterministicNode> find_nondeterministic_node(const RunRecord& record);
 
 }  // namespace faultrig

@@ -72,12 +72,12 @@ void print_figures(const Tally& tally, const std::optional<Verdict>& limits) {
 }
 
 // Returns a message if the plan expects a verdict that no run had.
-std::string missed_expectation(const RunPlan& plan, const Tally& tally) {
+std::optional<std::string> missed_expectation(const RunPlan& plan, const Tally& tally) {
   const bool was_cut_short =
       tally.was_cancelled || std::ranges::any_of(tally.stored_codes, [](ExitCode code) {
         return code != ExitCode::valid && code != ExitCode::unknown;
       });
-  if (tally.met_expectation || plan.expected_verdict.empty() || was_cut_short) return "";
+  if (tally.met_expectation || plan.expected_verdict.empty() || was_cut_short) return std::nullopt;
   return fmt::format("the plan expected {}{}{}, but {}", plan.expected_verdict,
                      plan.expected_checker.empty() ? "" : " from checker ", plan.expected_checker,
                      tally.stored_codes.empty() ? "no seed showed it" : "the run did not show it");
@@ -92,15 +92,14 @@ Verdict check_runs(const RunPlan& plan, const Tally& tally) {
   verdict.validity = Validity::valid;
   if (tally.was_cancelled) add_doubt(verdict, {UnknownCause::cut_short}, "it was interrupted");
   if (validity_of(tally) == Validity::unknown) {
-    if (!tally.doubt.empty()) add_doubt(verdict, {}, tally.doubt);
+    if (tally.doubt) add_doubt(verdict, {}, tally.doubt->message);
     for (const UnconfirmedFinding& finding : tally.unconfirmed) {
       add_doubt(verdict, {}, fmt::format("`{}` is unconfirmed: {}", finding.name, finding.reason));
     }
     add_doubt(verdict, {}, verdict.procedure);
   }
   if (!tally.weak_seeds.empty()) verdict.procedure += "; " + describe_weak_seeds(tally);
-  const std::string missed = missed_expectation(plan, tally);
-  if (!missed.empty()) add_doubt(verdict, {}, missed);
+  if (const auto missed = missed_expectation(plan, tally)) add_doubt(verdict, {}, *missed);
   return verdict;
 }
 
@@ -182,8 +181,8 @@ ExitCode end_campaign(Runner& runner, const Tally& tally, const std::string& fai
 
   const RunPlan& plan = runner.experiment().plan;
   const std::vector<Verdict> verdicts = campaign_verdicts(plan, tally, limits);
-  if (const std::string missed = missed_expectation(plan, tally); !missed.empty()) {
-    fmt::print("{}\n", missed);
+  if (const auto missed = missed_expectation(plan, tally)) {
+    fmt::print("{}\n", *missed);
   }
   std::fflush(stdout);
   const Validity validity = worst_of(verdicts);

@@ -32,6 +32,51 @@ std::optional<PlanVariation> variation_of_attempts(const Experiment& experiment,
   return variation;
 }
 
+ExitCode run_plan_attempts(Experiment experiment, const RunFlags& flags,
+                           const OutputOptions& output) {
+  const std::uint64_t seed = *experiment.plan.seed;
+  std::optional<PlanVariation> variation = variation_of_attempts(experiment, flags);
+  const BackendTraits traits = traits_of(experiment.plan.backend);
+  AttemptOptions attempts{variation ? &*variation : nullptr, 1, !flags.no_controls};
+  if (experiment.plan.expected_attempts == 1 || flags.threads.value_or(1) == 1 || variation ||
+      traits.is_deterministic || traits.uses_remote_hosts) {
+    return run_attempts(*make_runner(std::move(experiment), output), seed, attempts);
+  }
+  attempts.threads = static_cast<unsigned>(*flags.threads);
+  OutputOptions children = output;
+  children.runs_folder =
+      RunFolder::create(std::filesystem::path(flags.runs_folder) / "attempts", experiment.plan.name)
+          .path()
+          .string();
+  return run_attempts(*make_subprocess_runner(std::move(experiment), children, false), seed,
+                      attempts);
+}
+
+enum class StrategyKind { attempts, seeds, deterministic_search, live_search };
+
+StrategyKind choose_strategy(const RunFlags& flags, const RunPlan& plan) {
+  if (!flags.search && !flags.seeds && !flags.until_anomaly) return StrategyKind::attempts;
+  if (traits_of(plan.backend).is_deterministic) {
+    return flags.search ? StrategyKind::deterministic_search : StrategyKind::seeds;
+  }
+  if (flags.search) return StrategyKind::live_search;
+  throw UsageError(
+      "--seeds and --until-anomaly need a deterministic backend",
+      "add --backend sim or --backend vm, or use --attempts or --search for live runs");
+}
+
+ExitCode run_campaign_with(StrategyKind strategy, Experiment experiment, const RunFlags& flags,
+                           const OutputOptions& output) {
+  if (strategy == StrategyKind::attempts) {
+    return run_plan_attempts(std::move(experiment), flags, output);
+  }
+  if (strategy == StrategyKind::live_search) return run_hunt(std::move(experiment), flags);
+  const auto runner = make_runner(std::move(experiment), output, flags.threads.value_or(1));
+  return runner->host([&] {
+    return strategy == StrategyKind::seeds ? run_seeds(*runner, flags) : run_search(*runner, flags);
+  });
+}
+
 }  // namespace
 
 ExitCode run_command(const RunFlags& flags) {
@@ -47,33 +92,9 @@ ExitCode run_command(const RunFlags& flags) {
   }
   const OutputOptions output = output_options(flags);
   if (const std::optional<ExitCode> code = run_inside_vm(experiment, output)) return *code;
-  if (!flags.search && !flags.seeds && !flags.until_anomaly) {
-    const std::uint64_t seed = *experiment.plan.seed;
-    std::optional<PlanVariation> variation = variation_of_attempts(experiment, flags);
-    const BackendTraits traits = traits_of(experiment.plan.backend);
-    AttemptOptions attempts{variation ? &*variation : nullptr, 1, !flags.no_controls};
-    if (experiment.plan.expected_attempts == 1 || flags.threads.value_or(1) == 1 || variation ||
-        traits.is_deterministic || traits.uses_remote_hosts) {
-      return run_attempts(*make_runner(std::move(experiment), output), seed, attempts);
-    }
-    attempts.threads = static_cast<unsigned>(*flags.threads);
-    OutputOptions children = output;
-    children.runs_folder = RunFolder::create(std::filesystem::path(flags.runs_folder) / "attempts",
-                                             experiment.plan.name)
-                               .path()
-                               .string();
-    return run_attempts(*make_subprocess_runner(std::move(experiment), children, false), seed,
-                        attempts);
-  }
-  if (!traits_of(experiment.plan.backend).is_deterministic) {
-    if (flags.search) return run_hunt(std::move(experiment), flags);
-    throw UsageError(
-        "--seeds and --until-anomaly need a deterministic backend",
-        "add --backend sim or --backend vm, or use --attempts or --search for live runs");
-  }
-  const auto runner = make_runner(std::move(experiment), output, flags.threads.value_or(1));
-  return runner->host(
-      [&] { return flags.search ? run_search(*runner, flags) : run_seeds(*runner, flags); });
+
+  const StrategyKind strategy = choose_strategy(flags, experiment.plan);
+  return run_campaign_with(strategy, std::move(experiment), flags, output);
 }
 
 }  // namespace faultrig

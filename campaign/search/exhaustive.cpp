@@ -116,8 +116,8 @@ std::vector<RunRequest> ExhaustiveStrategy::next_batch(Tally& tally) {
 
 RunRole ExhaustiveStrategy::inspect(std::size_t, Trial& trial) {
   ++runs_;
-  difference_ = difference_within(trial.run.record);
-  if (difference_.empty()) difference_ = tree_->difference();
+  const auto node = find_nondeterministic_node(trial.run.record);
+  difference_ = node ? node->message() : tree_->difference();
   if (!difference_.empty()) return RunRole::abandoned;
   // What such a run has shown up to there, another one shows as well.
   if (tree_->drop() == OrderTree::Drop::seen) return RunRole::abandoned;
@@ -140,10 +140,9 @@ RunRole ExhaustiveStrategy::inspect(std::size_t, Trial& trial) {
   return RunRole::sample;
 }
 
-std::string ExhaustiveStrategy::doubt() const {
-  return std::ranges::all_of(covered_, &OrdersCovered::is_finished)
-             ? ""
-             : "not every order was explored";
+std::optional<CampaignDoubt> ExhaustiveStrategy::doubt() const {
+  if (std::ranges::all_of(covered_, &OrdersCovered::is_finished)) return std::nullopt;
+  return CampaignDoubt{CampaignDoubt::Cause::incomplete, "not every order was explored"};
 }
 
 SmallRun small_run(const ReadySimulation& asked, int operations, OrderBounds bounds,

@@ -38,7 +38,7 @@ class ExhaustiveStrategy final : public Strategy {
   std::vector<RunRequest> next_batch(Tally& tally) override;
   RunRole inspect(std::size_t index, Trial& trial) override;
   bool learn(std::size_t, const RunResult&) override { return difference_.empty(); }
-  std::string doubt() const override;
+  std::optional<CampaignDoubt> doubt() const override;
 
   const std::vector<OrdersCovered>& covered() const { return covered_; }
   std::uint64_t runs() const { return runs_; }  // including redundant interleavings

@@ -301,19 +301,23 @@ void LiveSearch::note_coverage(const Trial& trial) {
 
 bool LiveSearch::learn(std::size_t, const RunResult&) { return !failed_smoke_test_; }
 
-std::string LiveSearch::doubt() const {
+std::optional<CampaignDoubt> LiveSearch::doubt() const {
   if (membership_ == MembershipOutcome::never_worked) {
-    return "no membership change ever worked; check the manifest's [membership]";
+    return CampaignDoubt{CampaignDoubt::Cause::incomplete,
+                         "no membership change ever worked; check the manifest's [membership]"};
   }
   if (!checks_responses_) {
-    return "the search stopped, because the target declares no guarantee that this workload tests; "
-           "choose another --workload, or name a model with --consistency";
+    return CampaignDoubt{
+        CampaignDoubt::Cause::incomplete,
+        "the search stopped, because the target declares no guarantee that this workload tests; "
+        "choose another --workload, or name a model with --consistency"};
   }
   if (!stopped_.empty() ||
       std::ranges::any_of(unknowns_, [](const auto& one) { return one.second.is_suspicious; })) {
-    return "a possible bug is unresolved";
+    return CampaignDoubt{CampaignDoubt::Cause::suspected_bug, "a possible bug is unresolved"};
   }
-  return valid_varied_runs_ > 0 ? "" : "none of the varied runs was valid";
+  if (valid_varied_runs_ > 0) return std::nullopt;
+  return CampaignDoubt{CampaignDoubt::Cause::incomplete, "none of the varied runs was valid"};
 }
 
 bool LiveSearch::has_findings() const {

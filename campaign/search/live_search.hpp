@@ -49,7 +49,7 @@ class LiveSearch final : public Strategy {
   RunRole inspect(std::size_t index, Trial& trial) override;
   void inspect_control(const Trial& trial) override;
   bool learn(std::size_t index, const RunResult& result) override;
-  std::string doubt() const override;
+  std::optional<CampaignDoubt> doubt() const override;
 
   // After `deadline`, new runs explore only if no finding needs shrinking. Running ones continue.
   void prefer_shrinking_after(Cancellation deadline) { exploring_time_ = std::move(deadline); }

@@ -196,7 +196,7 @@ RunRole SearchStrategy::inspect(std::size_t index, Trial& trial) {
   searched.faults = record.faults;
   searched.waits = long_waits(trial.run.history.operations());
   searched.work = work_of(record);
-  searched.difference = difference_within(record);
+  searched.nondeterminism = find_nondeterministic_node(record);
   return trial.request.plan ? RunRole::variant : RunRole::sample;
 }
 
@@ -207,8 +207,8 @@ bool SearchStrategy::learn(std::size_t index, const RunResult&) {
   for (const Feature feature : behaviour_of(notes, searched.faults)) ++runs_by_feature_[feature];
   shares_.note(searched.way, searched.work);
   behaviours_.push_back(runs_by_feature_.size());
-  difference_ = searched.difference;
-  return difference_.empty();
+  nondeterminism_ = searched.nondeterminism;
+  return !nondeterminism_;
 }
 
 std::uint64_t SearchStrategy::seen_once() const {

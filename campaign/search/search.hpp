@@ -149,7 +149,10 @@ class SearchStrategy : public Strategy {
   RunRole inspect(std::size_t index, Trial& trial) override;
   bool learn(std::size_t index, const RunResult& result) override;
   // Reports a run that showed the program to be nondeterministic, which ends the search.
-  std::string doubt() const override { return difference_; }
+  std::optional<CampaignDoubt> doubt() const override {
+    if (!nondeterminism_) return std::nullopt;
+    return CampaignDoubt{CampaignDoubt::Cause::nondeterminism, nondeterminism_->message()};
+  }
 
   // Returns the cumulative number of coverage features after each run.
   const std::vector<std::uint64_t>& behaviours() const { return behaviours_; }
@@ -164,7 +167,7 @@ class SearchStrategy : public Strategy {
     NoteTaker notes;
     std::vector<std::pair<Time, Time>> waits;
     double work = 1;  // its cost, in a unit that does not depend on real time
-    std::string difference;
+    std::optional<NondeterministicNode> nondeterminism;
   };
 
   RunVariant next_variant(std::size_t way, const Random& random);
@@ -181,7 +184,7 @@ class SearchStrategy : public Strategy {
   Sightings sightings_;
   std::vector<SearchedRun> batch_;
   std::vector<std::uint64_t> behaviours_;
-  std::string difference_;
+  std::optional<NondeterministicNode> nondeterminism_;
 };
 
 }  // namespace faultrig

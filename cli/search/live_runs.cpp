@@ -113,12 +113,16 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
     fmt::print("The search stopped because its first run, without faults, {}:\n\n{}",
                failed->result.operations.empty() ? "did not start" : "had a setup error",
                output_of(runner->keep(*failed)));
-    tally.doubt = failed->result.reason();
+    const std::string reason = failed->result.reason();
+    tally.doubt.reset();
+    if (!reason.empty()) tally.doubt = CampaignDoubt{CampaignDoubt::Cause::error, reason};
     tally.first_failure.reset();
     code = worse(code, failed->result.exit_code);
     if (!live_search.has_findings()) return worse(code, end_campaign(*runner, tally, ""));
   }
-  if (code != ExitCode::valid && tally.doubt.empty()) tally.doubt = "an error ended the search";
+  if (code != ExitCode::valid && !tally.doubt) {
+    tally.doubt = CampaignDoubt{CampaignDoubt::Cause::error, "an error ended the search"};
+  }
   if (code == ExitCode::valid && !tally.error && live_search.needs_shrinking() &&
       !whole.is_requested()) {
     if (!flags.quiet)
@@ -137,7 +141,7 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
                  if (flags.html) write_named_page(report, *flags.html);
                }));
   fmt::print("{}  {}", verdict_word(report.validity), search_counts(report));
-  if (report.findings.empty() && !tally.doubt.empty()) fmt::print("; {}", tally.doubt);
+  if (report.findings.empty() && tally.doubt) fmt::print("; {}", tally.doubt->message);
   fmt::print("{}", flags.quiet ? fmt::format("  ({})\n", visible_line(report.folder))
                                : "\n" + search_text(report));
   const RunPlan& plan = runner->experiment().plan;

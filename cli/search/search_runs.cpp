@@ -145,9 +145,9 @@ ExitCode run_search(Runner& runner, const RunFlags& flags) {
       counted(tally.runs(), "run"), seconds, tally.variants, tally.valid, tally.invalid,
       tally.unknown);
   print_tally(tally);
-  if (!tally.doubt.empty()) {
+  if (tally.doubt && tally.doubt->cause == CampaignDoubt::Cause::nondeterminism) {
     fmt::print("  {:<10} the program is not deterministic, so it cannot be searched: {}\n",
-               "differs", shown(tally.doubt, longest_difference));
+               "differs", shown(tally.doubt->message, longest_difference));
   } else if (tally.invalid == 0) {
     print_coverage(strategy);
   }
