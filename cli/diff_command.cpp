@@ -1,9 +1,11 @@
 // `faultrig diff A B`: what changed from one suite to another, or from one run to another.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include <filesystem>
 #include <map>
 #include <set>
+
 #include "checkers/history/shown_text.hpp"
 #include "cli/suite_command.hpp"
 #include "cli/suite_reports.hpp"

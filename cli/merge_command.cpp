@@ -1,7 +1,9 @@
 // `faultrig merge`: combines the results of shards into those of the whole suite.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include <filesystem>
+
 #include "campaign/suite/results.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/parallel.hpp"

@@ -2,10 +2,12 @@
 #include <fmt/format.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <string>
+
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
 #include "harness/errors.hpp"

@@ -1,14 +1,17 @@
 #include "campaign/grade/go_build.hpp"
+
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/file.h>
 #include <unistd.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdlib>
 #include <sstream>
+
 #include "campaign/grade/kept_grades.hpp"
 #include "campaign/grade/lab_files.hpp"
 #include "checkers/history/shown_text.hpp"

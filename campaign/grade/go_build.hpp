@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <string>
 #include <vector>
+
 #include "campaign/grade/lab.hpp"
 
 namespace faultrig {

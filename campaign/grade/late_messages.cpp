@@ -1,12 +1,15 @@
 #include "campaign/grade/late_messages.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include <algorithm>
 #include <chrono>
 #include <functional>
 #include <map>
 #include <optional>
 #include <set>
+
 #include "checkers/history/shown_text.hpp"
 #include "reports/page/story_card.hpp"
 #include "reports/words.hpp"

@@ -3,6 +3,7 @@
 
 #include <string>
 #include <vector>
+
 #include "experiment/simulated_run.hpp"
 #include "runner/runner.hpp"
 

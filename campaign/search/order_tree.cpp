@@ -1,6 +1,8 @@
 #include "campaign/search/order_tree.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>

@@ -17,6 +17,7 @@
 #include <span>
 #include <string>
 #include <vector>
+
 #include "harness/sim/order.hpp"
 
 namespace faultrig {

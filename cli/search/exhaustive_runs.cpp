@@ -1,11 +1,12 @@
-// `faultrig run --exhaustive`: runs a few operations in every interleaving, and prints the
-// coverage.
+// `faultrig run --exhaustive`: runs a few operations in every interleaving.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <utility>
+
 #include "campaign/ending.hpp"
 #include "campaign/search/exhaustive.hpp"
 #include "checkers/history/shown_text.hpp"
