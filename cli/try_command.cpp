@@ -141,14 +141,14 @@ class Tryout final : public RunObserver {
     decoded_[process].push_back({false, body.to_string()});
   }
 
-  void follow(RunParts& parts, RunCallbacks& callbacks) override {
+  RunHooks attach(RunParts& parts) override {
     if (!steps_.empty()) parts.main = faultrig::clients(from_load(Load{this}));
     if (steps_.empty() && clients_->on_http) parts.main = std::make_unique<OneAtATime>(parts.main);
     parts.final = nullptr;
     setup_ = parts.setup;
-    parts.on_event.join([this](const Event& event) { see(event); });
-    callbacks.has_seen_enough.join([this] { return std::string(is_done_ ? "it was a try" : ""); });
+    return {.on_event = true, .has_seen_enough = true};
   }
+  Stop has_seen_enough() override { return is_done_ ? Stop("it was a try") : Stop(); }
 
   void note_in(RunRecord& record) override {
     if (setup_ == nullptr || !problem_.empty()) return;
@@ -223,7 +223,7 @@ class Tryout final : public RunObserver {
     void see(const GeneratorEvent&) const {}
   };
 
-  void see(const Event& event) {
+  void on_event(const Event& event) override {
     if (!began_) began_ = moved_ = event.time;
     if (event.type == EventType::invoke && event.f == "add") ++sent_elements_[event.value];
     if (is_done_ || event.type == EventType::invoke) return;

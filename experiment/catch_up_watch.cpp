@@ -27,28 +27,28 @@ CatchUpWatch::CatchUpWatch(const TargetManifest& manifest, const RunPlan& plan, 
   record_ = CatchUpRecord{recovery_timeout(manifest.failures, plan)};
 }
 
-void CatchUpWatch::follow(RunParts& parts, RunCallbacks&) {
-  if (!record_) return;
+RunHooks CatchUpWatch::attach(RunParts& parts) {
+  if (!record_) return {};
   for (const NodeName& node : parts.cluster.nodes()) {
     if (!parts.liars.contains(node)) replicas_.push_back(node);
   }
-  Driver& driver = parts.driver;
+  cluster_ = &parts.cluster;
+  driver_ = &parts.driver;
   injector_ = &parts.injector;
-  parts.on_trace.join([this, &driver](const TraceEvent& event) { take(event, driver.now()); });
-  const Duration other_rest = parts.at_rest ? parts.rest : Duration{};
-  parts.rest = std::max(other_rest, record_->timeout);
-  parts.has_settled = [this, &driver, &cluster = parts.cluster, other_rest,
-                       others = parts.has_settled] {
-    const Time now = driver.now();
-    const bool is_done = has_caught_up(cluster, now);
-    return ((others && others()) || now >= record_->began.value_or(now) + other_rest) && is_done;
-  };
-  parts.at_rest.join([this, &driver] { record_->ended = driver.now(); });
-  parts.stuck_nodes.join([this] {
-    std::vector<NodeName> behind;
-    for (const CatchUpRecord::Replica& replica : record_->behind) behind.push_back(replica.node);
-    return behind;
-  });
+  return {.on_trace = true, .settle_timeout = record_->timeout};
+}
+
+void CatchUpWatch::on_trace(const TraceEvent& event) { take(event, driver_->now()); }
+
+bool CatchUpWatch::has_settled(Duration) { return has_caught_up(*cluster_, driver_->now()); }
+
+void CatchUpWatch::after_rest() { record_->ended = driver_->now(); }
+
+std::vector<NodeName> CatchUpWatch::stuck_nodes() const {
+  if (!record_) return {};
+  std::vector<NodeName> behind;
+  for (const CatchUpRecord::Replica& replica : record_->behind) behind.push_back(replica.node);
+  return behind;
 }
 
 bool CatchUpWatch::may_have_restarted(const NodeName& node, Time since) const {

@@ -22,8 +22,11 @@ class CatchUpWatch final : public RunObserver {
  public:
   // Does nothing if the manifest has no [catch_up], or reads it from logs that the run lacks.
   CatchUpWatch(const TargetManifest& manifest, const RunPlan& plan, bool has_logs);
-  // Call this after every other observer that keeps the nodes running at the end.
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_trace(const TraceEvent& event) override;
+  bool has_settled(Duration waited) override;
+  void after_rest() override;
+  std::vector<NodeName> stuck_nodes() const override;
   void note_in(RunRecord& record) override;
 
  private:
@@ -49,6 +52,8 @@ class CatchUpWatch final : public RunObserver {
   std::map<NodeName, Time> first_advances_;
   std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position
   std::optional<CatchUpRecord> record_;
+  Cluster* cluster_ = nullptr;
+  Driver* driver_ = nullptr;
 };
 
 }  // namespace faultrig

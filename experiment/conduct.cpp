@@ -142,19 +142,77 @@ std::vector<std::string> required_kinds_of(const Workload& workload) {
   return {};
 }
 
-void note_unmet_wait(const UnmetWait& unmet, const RunParts& parts, RunRecord& record) {
+void note_unmet_wait(const UnmetWait& unmet, const RunObservers& observers, RunRecord& record) {
   if (!unmet.violates.empty()) {
     record.broken_invariants.push_back({unmet.violates, unmet.what, {}, unmet.at, "", 0});
     return;
   }
   record.warnings.push_back("the scenario did not occur: " + unmet.what);
-  parts.on_trace({"", unmet_wait_event, Value::map({{"what", unmet.what}}), record.main_ended});
+  observers.on_trace({"", unmet_wait_event, Value::map({{"what", unmet.what}}), record.main_ended});
 }
+
+// Passes the run's events to the parts of the nemesis that depend on them: the nodes' roles, the
+// triggers, and the clock of a script that waits for events.
+class NemesisFeed final : public RunObserver {
+ public:
+  // `clock` may be null.
+  NemesisFeed(const TargetManifest& manifest, Roles& roles, const Nemesis& nemesis,
+              ScriptClock* clock)
+      : manifest_(manifest), roles_(roles), nemesis_(nemesis), clock_(clock) {}
+
+  RunHooks attach(RunParts& parts) override {
+    driver_ = &parts.driver;
+    return {.on_event = clock_ != nullptr, .on_trace = true};
+  }
+  void on_event(const Event& event) override { clock_->observe(event); }
+  void on_trace(const TraceEvent& event) override {
+    roles_.observe(event);
+    nemesis_.triggers->observe(event, manifest_.leader_event);
+    if (clock_ != nullptr) clock_->observe(event, driver_->now());
+  }
+
+ private:
+  const TargetManifest& manifest_;
+  Roles& roles_;
+  const Nemesis& nemesis_;
+  ScriptClock* clock_;
+  Driver* driver_ = nullptr;
+};
+
+// Ends the main phase at the first crash or failed assertion of a node.
+class StopOnCrash final : public RunObserver {
+ public:
+  explicit StopOnCrash(const Supervisor& supervisor) : supervisor_(supervisor) {}
+
+  RunHooks attach(RunParts&) override { return {.has_seen_enough = true}; }
+  Stop has_seen_enough() override {
+    return supervisor_.has_finding() ? Stop("a node crashed or failed an assertion") : Stop();
+  }
+
+ private:
+  const Supervisor& supervisor_;
+};
+
+// When a branch replaces the random faults with a script, it clears them in the caller's plan. This
+// clears them in the run's copy too, so that the run does not wait for them to take effect.
+class ScriptTakeover final : public RunObserver {
+ public:
+  ScriptTakeover(const RunPlan& original, RunPlan& copy) : original_(original), copy_(copy) {}
+
+  RunHooks attach(RunParts&) override { return {.on_event = true}; }
+  void on_event(const Event&) override {
+    if (original_.faults.empty()) copy_.faults.clear();
+  }
+
+ private:
+  const RunPlan& original_;
+  RunPlan& copy_;
+};
 
 }  // namespace
 
 RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Script& script,
-                  const RunContext& context, const std::vector<RunObserver*>& observers) {
+                  const RunContext& context, const std::vector<RunObserver*>& extra_observers) {
   RunPlan plan = context.folder != nullptr ? keep_scripts(asked, context.folder->path()) : asked;
   Roles roles(manifest.leader_event);
   // Rules come from the plan as it was asked. The folder's copies of its scripts are for later.
@@ -196,6 +254,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
     faults = clock->paced(faults);
     load = plan.workload_script.empty() ? clock->limited(load) : clock->paced(load);
   }
+  RunObservers observers;
   RunParts parts{cluster,
                  context.driver,
                  *nemesis.injector,
@@ -203,14 +262,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
                  clients_and_nemesis(load, faults),
                  workload.final,
                  context.folder,
-                 [&](const TraceEvent& event) { roles.observe(event); }};
-  parts.on_trace.join(
-      [&](const TraceEvent& event) { nemesis.triggers->observe(event, manifest.leader_event); });
-  if (clock) {
-    parts.on_trace.join(
-        [&](const TraceEvent& event) { clock->observe(event, context.driver.now()); });
-    parts.on_event.join([&](const Event& event) { clock->observe(event); });
-  }
+                 observers};
   parts.probe = workload.probe;
   if (resumes_load) parts.resumed_load = workload.main;
   parts.resumes_after_final_reads = resumes_load && !updates_first;
@@ -229,26 +281,28 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   parts.liars = byzantine_nodes_among(plan, manifest);
   parts.chance = context.chance;
   parts.supervisor = &cluster;
-  cluster.follow(parts);
   parts.is_simulated = is_simulated;
   // A client program is started for one node, and finds other servers by itself.
   parts.follows_leader = context.driver.reports_leader_hints() && !has_client_program;
-  RunCallbacks callbacks;
-  for (RunObserver* observer : observers) observer->follow(parts, callbacks);
-  rules.follow(parts, callbacks);
+
+  // If several observers end the run at once, the first one's reason is recorded.
+  NemesisFeed nemesis_feed(manifest, roles, nemesis, clock ? &*clock : nullptr);
+  observers.attach(nemesis_feed, parts);
+  observers.attach(cluster, parts);
+  for (RunObserver* observer : extra_observers) observers.attach(*observer, parts);
+  observers.attach(rules, parts);
   ElectionWatch elections(manifest, plan);
-  elections.follow(parts, callbacks);
-  statuses.follow(parts, callbacks);
+  observers.attach(elections, parts);
+  observers.attach(statuses, parts);
   ProgressWatch progress(manifest, plan);
-  progress.follow(parts, callbacks);
+  observers.attach(progress, parts);
   CatchUpWatch catch_up(manifest, plan, !is_simulated && context.folder != nullptr);
-  catch_up.follow(parts, callbacks);
+  observers.attach(catch_up, parts);
+  StopOnCrash stop_on_crash(cluster);
   // A run that restarts no node has no new reason to end, so that stored simulations replay.
   if (plan.stop_on_anomaly && manifest.failures.restarts &&
       (plan.expected_checker.empty() || plan.expected_checker == checks::crashes)) {
-    callbacks.has_seen_enough.join([&] {
-      return std::string(cluster.has_finding() ? "a node crashed or failed an assertion" : "");
-    });
+    observers.attach(stop_on_crash, parts);
   }
   logs.serve_triggers(nemesis.triggers->names());
   logs.on_unread([&](const NodeName& node, const std::string& event, std::string_view why) {
@@ -256,32 +310,28 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   });
   std::optional<LogClock> log_clock;
   if (context.folder != nullptr) {
-    logs.follow(parts, callbacks);
-    log_clock.emplace(*context.folder, context.cluster.nodes()).follow(parts, callbacks);
+    observers.attach(logs, parts);
+    observers.attach(log_clock.emplace(*context.folder, context.cluster.nodes()), parts);
     if (plan.capture) log_clock->note_wall_clock(context.driver.now());
   }
   std::optional<SharedDataWatch> shared_data;
   if (setup && context.folder != nullptr && plan.has_own_manifest() &&
       traits_of(plan.backend).runs_in_namespaces) {
-    shared_data.emplace(manifest, start).follow(parts, callbacks);
+    observers.attach(shared_data.emplace(manifest, start), parts);
   }
   std::optional<StopOnAnomaly> stopping;
-  if (plan.stop_on_anomaly && workload.online) stopping.emplace(workload).follow(parts, callbacks);
+  if (plan.stop_on_anomaly && workload.online) observers.attach(stopping.emplace(workload), parts);
+  ScriptTakeover takeover(asked, plan);
+  if (context.faults_ahead) observers.attach(takeover, parts);
 
-  if (context.faults_ahead) {
-    // A script that takes over clears these, and the run then waits for no drawn fault.
-    parts.on_event.join([&](const Event&) {
-      if (asked.faults.empty()) plan.faults.clear();
-    });
-  }
-  RunRecord record = run_experiment(plan, parts, callbacks);
+  RunRecord record = run_experiment(plan, parts);
   if (log_clock) log_clock->look(context.driver.now());
   logs.read_to_end();
   if (logs.has_fallen_behind()) rules.note_delay();
-  for (RunObserver* observer : observers) observer->note_in(record);
+  for (RunObserver* observer : extra_observers) observer->note_in(record);
   rules.note_in(record);
   if (const auto unmet = clock ? clock->unmet() : std::nullopt; unmet && record.main_ended) {
-    note_unmet_wait(*unmet, parts, record);
+    note_unmet_wait(*unmet, observers, record);
   }
   statuses.note_in(record);
   elections.note_in(record);

@@ -41,12 +41,15 @@ void LogClock::note_wall_clock(Time now) {
   write(Value::map({{"time", now.count()}, {"wall", wall.count()}}));
 }
 
-void LogClock::follow(RunParts& parts, RunCallbacks& callbacks) {
-  callbacks.should_stop.join([this, &driver = parts.driver] {
-    const Time now = driver.now();
-    if (now >= next_look_) look(now);
-    return std::string();
-  });
+RunHooks LogClock::attach(RunParts& parts) {
+  driver_ = &parts.driver;
+  return {.on_tick = true};
+}
+
+Stop LogClock::on_tick() {
+  const Time now = driver_->now();
+  if (now >= next_look_) look(now);
+  return {};
 }
 
 void LogClock::look(Time now) {

@@ -19,7 +19,8 @@ class LogClock final : public RunObserver {
   // Relates the run's clock to the wall clock, which captured packets use. Call it right after the
   // constructor, since it takes the wall time from the file that the constructor has created.
   void note_wall_clock(Time now);
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  Stop on_tick() override;
   // If the disk is full, the recording stops and the run continues.
   void look(Time now);
 
@@ -36,6 +37,7 @@ class LogClock final : public RunObserver {
   LineFile lines_;
   bool is_broken_ = false;
   Time next_look_{};  // on the clock of the run
+  Driver* driver_ = nullptr;
 };
 
 }  // namespace faultrig

@@ -93,24 +93,28 @@ void LogWatch::serve_triggers(const std::vector<std::string>& triggers) {
   }
 }
 
-void LogWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
-  if (!awaits_bootstrap_ && !ready_ && !leader_ && !position_ && !line_ && events_.empty()) return;
+RunHooks LogWatch::attach(RunParts& parts) {
+  driver_ = &parts.driver;
+  checks_readiness_ = ready_ || awaits_bootstrap_;
+  if (!checks_readiness_ && !leader_ && !position_ && !line_ && events_.empty()) return {};
   for (const NodeName& node : parts.cluster.nodes()) {
     logs_[node].file = parts.folder->node(node) / "log.txt";
   }
   first_node_ = parts.cluster.nodes().front();
-  if (ready_ || awaits_bootstrap_) {
-    parts.not_ready = [this, &driver = parts.driver] {
-      look(driver.now());
-      return missing();
-    };
-  }
-  tell_ = parts.on_trace;
-  callbacks.should_stop.join([this, &driver = parts.driver] {
-    const Time now = driver.now();
-    if (now >= next_look_) look(now);
-    return std::string();
-  });
+  tell_ = [&observers = parts.observers](const TraceEvent& event) { observers.on_trace(event); };
+  return {.on_tick = true};
+}
+
+Stop LogWatch::on_tick() {
+  const Time now = driver_->now();
+  if (now >= next_look_) look(now);
+  return {};
+}
+
+std::optional<AwaitedNode> LogWatch::unready_node() {
+  if (!checks_readiness_) return std::nullopt;
+  look(driver_->now());
+  return missing();
 }
 
 std::optional<AwaitedNode> LogWatch::missing() const {

@@ -35,10 +35,12 @@ class LogWatch final : public RunObserver {
  public:
   explicit LogWatch(const TargetManifest& manifest);
   // Reports the lines of `log:` triggers as events of that name. With any trigger the logs are read
-  // more often. Call it before follow().
+  // more often. Call it before `attach`.
   void serve_triggers(const std::vector<std::string>& triggers);
   // Requires a run folder where the manifest asks for anything.
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  Stop on_tick() override;
+  std::optional<AwaitedNode> unready_node() override;
   // For whoever has the lines already: who hears of events, and a line.
   void tell(std::function<void(const TraceEvent&)> to) { tell_ = std::move(to); }
   void take(const NodeName& node, const std::string& line);
@@ -52,7 +54,7 @@ class LogWatch final : public RunObserver {
   using Unread =
       std::function<void(const NodeName& node, const std::string& event, std::string_view why)>;
   void on_unread(Unread listener) { unread_ = std::move(listener); }
-  // `listener` hears of every line that a node logs. Call it before follow().
+  // `listener` hears of every line that a node logs. Call it before `attach`.
   using Line = std::function<void(const NodeName& node, const std::string& line)>;
   void on_line(Line listener) { line_ = std::move(listener); }
   // Whether a log has ever grown faster than it was read.
@@ -87,6 +89,8 @@ class LogWatch final : public RunObserver {
   std::function<void(const TraceEvent&)> tell_;
   Unread unread_;
   Line line_;
+  bool checks_readiness_ = false;
+  Driver* driver_ = nullptr;  // null until it is attached
 };
 
 }  // namespace faultrig

@@ -44,39 +44,44 @@ ProgressWatch::ProgressWatch(const TargetManifest& manifest, const RunPlan& plan
   is_raised_ = manifest.progress.fixed.count() > 0 && manifest.progress.fixed < within_;
 }
 
-void ProgressWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
+RunHooks ProgressWatch::attach(RunParts& parts) {
   if (parts.is_simulated) within_ = {};
   has_byzantine_nodes_ = !has_services_ && !parts.liars.empty();
-  if (within_.count() == 0 || has_byzantine_nodes_) return;
+  if (within_.count() == 0 || has_byzantine_nodes_) return {};
   unasked_ = parts.liars;
   cluster_ = &parts.cluster;
   injector_ = &parts.injector;
   supervisor_ = parts.supervisor;
-  parts.on_event.join([this](const Event& event) { see(event); });
-  parts.stuck_nodes.join([this] {
-    std::vector<NodeName> stuck;
-    if (violation_ && ends_run_) stuck = violation_->core;
-    std::erase_if(stuck, [this](const NodeName& node) { return unasked_.contains(node); });
-    return stuck;
-  });
-  callbacks.has_seen_enough.join([this, &driver = parts.driver] {
-    const Time now = driver.now();
-    if (!violation_ && now >= last_look_ + between_progress_looks) look(now);
-    return std::string(violation_ && ends_run_ ? "a healthy majority served no client" : "");
-  });
+  driver_ = &parts.driver;
   // The last fault may end with the main phase, so the wait that follows it counts too.
-  if (parts.resumed_load == nullptr || parts.resumes_after_final_reads) return;
-  callbacks.progress.join([this](const RunProgress& progress) {
-    is_resumed_ = progress.phase == RunPhase::recovery && !has_served_since_resuming_;
-  });
-  callbacks.should_stop.join([this, &driver = parts.driver] {
-    const Time now = driver.now();
-    if (is_resumed_ && !violation_ && now >= last_look_ + between_progress_looks) look(now);
-    return std::string();
-  });
+  const bool resumes = parts.resumed_load != nullptr && !parts.resumes_after_final_reads;
+  return {.on_event = true, .on_progress = resumes, .on_tick = resumes, .has_seen_enough = true};
 }
 
-void ProgressWatch::see(const Event& event) {
+void ProgressWatch::on_progress(const RunProgress& progress) {
+  is_resumed_ = progress.phase == RunPhase::recovery && !has_served_since_resuming_;
+}
+
+Stop ProgressWatch::on_tick() {
+  const Time now = driver_->now();
+  if (is_resumed_ && !violation_ && now >= last_look_ + between_progress_looks) look(now);
+  return {};
+}
+
+Stop ProgressWatch::has_seen_enough() {
+  const Time now = driver_->now();
+  if (!violation_ && now >= last_look_ + between_progress_looks) look(now);
+  return violation_ && ends_run_ ? Stop("a healthy majority served no client") : Stop();
+}
+
+std::vector<NodeName> ProgressWatch::stuck_nodes() const {
+  std::vector<NodeName> stuck;
+  if (violation_ && ends_run_) stuck = violation_->core;
+  std::erase_if(stuck, [this](const NodeName& node) { return unasked_.contains(node); });
+  return stuck;
+}
+
+void ProgressWatch::on_event(const Event& event) {
   const Duration pause = event.time - std::exchange(last_event_, event.time);
   if (event.type == EventType::invoke) {
     if (invoked_.empty() && pause > max_client_pause) restart_wait(event.time);

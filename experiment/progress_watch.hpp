@@ -34,7 +34,12 @@ class ProgressWatch final : public RunObserver {
  public:
   // Does nothing if the plan has a progress check of its own, as a simulation has.
   ProgressWatch(const TargetManifest& manifest, const RunPlan& plan);
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
+  void on_progress(const RunProgress& progress) override;
+  Stop on_tick() override;
+  Stop has_seen_enough() override;
+  std::vector<NodeName> stuck_nodes() const override;
   void note_in(RunRecord& record) override;
 
  private:
@@ -42,7 +47,6 @@ class ProgressWatch final : public RunObserver {
     std::optional<Time> began;  // while it lasts
     Time recovered{};
   };
-  void see(const Event& event);
   bool is_service(const Event& event) const;
   void note_update(const Event& event, Time invoked);
   std::string why_unchecked() const;
@@ -63,6 +67,7 @@ class ProgressWatch final : public RunObserver {
   bool is_resumed_ = false, has_served_since_resuming_ = false;  // the load, after healing
   std::set<NodeName> unasked_;
   Cluster* cluster_ = nullptr;
+  Driver* driver_ = nullptr;
   const FaultInjector* injector_ = nullptr;
   Supervisor* supervisor_ = nullptr;
 

@@ -150,43 +150,34 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
   if (manifest.membership.is_given()) checker_.note_absent("the newcomer");
 }
 
-void RuleWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
-  if (names_.empty()) return;
+RunHooks RuleWatch::attach(RunParts& parts) {
+  if (names_.empty()) return {};
   driver_ = &parts.driver;
-  parts.on_trace.join([this](const TraceEvent& event) { hear(event); });
-  if (asks_for_healing_) {
-    callbacks.progress.join([this](const RunProgress& progress) {
-      is_healing_ = is_healing_ || progress.phase == RunPhase::healing;
-    });
-  }
-  if (asks_for_healing_ || counts_from_healing_) wait_after_healing(parts);
-  if (keep_last_ > Duration{}) {
-    callbacks.progress.join([this](const RunProgress& progress) {
-      if (progress.phase != RunPhase::main || progress.now < forgotten_ + 2 * keep_last_) return;
-      forgotten_ = progress.now - keep_last_;
-      checker_.forget_before(forgotten_);
-    });
-  }
-  if (!ends_run_) return;
-  callbacks.has_seen_enough.join([&broken = checker_.broken()] {
-    return broken.empty() ? "" : fmt::format("rule `{}` is broken", broken.front().rule);
-  });
+  RunHooks hooks{.on_trace = true,
+                 .on_progress = asks_for_healing_ || keep_last_ > Duration{},
+                 .has_seen_enough = ends_run_};
+  // Events that a rule requires after healing get their time before the nodes are stopped.
+  const Duration needed = longest_wait_ + (is_live_ ? 2 * play : play);
+  if (asks_for_healing_) hooks.min_rest = needed;
+  if (asks_for_healing_ || counts_from_healing_) hooks.settle_timeout = needed;
+  return hooks;
 }
 
-// What has to follow gets its time before the nodes are stopped.
-void RuleWatch::wait_after_healing(RunParts& parts) const {
-  const Duration needed = longest_wait_ + (is_live_ ? 2 * play : play);
-  const Duration fixed_rest = parts.has_settled ? Duration() : parts.rest;
-  const Duration minimum = asks_for_healing_ ? std::max(fixed_rest, needed) : fixed_rest;
-  parts.rest = std::max(parts.rest, needed);
-  parts.at_rest.join([] {});
-  parts.has_settled = [this, minimum, has_settled = parts.has_settled,
-                       until = std::optional<Time>()]() mutable {
-    if (!until) until = driver_->now() + minimum;
-    const bool have_others = !has_settled || has_settled();
-    return have_others && driver_->now() >= *until && !checker_.awaits_answers();
-  };
+void RuleWatch::on_progress(const RunProgress& progress) {
+  if (asks_for_healing_ && progress.phase == RunPhase::healing) is_healing_ = true;
+  const bool forgets = keep_last_ > Duration{} && progress.phase == RunPhase::main;
+  if (!forgets || progress.now < forgotten_ + 2 * keep_last_) return;
+  forgotten_ = progress.now - keep_last_;
+  checker_.forget_before(forgotten_);
 }
+
+Stop RuleWatch::has_seen_enough() {
+  const auto& broken = checker_.broken();
+  if (broken.empty()) return {};
+  return fmt::format("rule `{}` is broken", broken.front().rule);
+}
+
+bool RuleWatch::has_settled(Duration) { return !checker_.awaits_answers(); }
 
 void RuleWatch::note_fault(const FaultRecord& fault) {
   if (fault.family != to_string(FaultFamily::membership)) return;
@@ -196,7 +187,7 @@ void RuleWatch::note_fault(const FaultRecord& fault) {
   }
 }
 
-void RuleWatch::hear(const TraceEvent& event) {
+void RuleWatch::on_trace(const TraceEvent& event) {
   const bool is_numbered = is_live_ && event.fields.find("seq") != nullptr;
   if (is_numbered && continuity_.take(event) == TraceContinuity::Place::gap) note_gap(event.node);
   take({event.node, event.event, event.fields, event.at.value_or(driver_->now())});

@@ -37,7 +37,11 @@ class RuleWatch final : public RunObserver {
   RuleWatch(const RuleWatch&) = delete;
   RuleWatch& operator=(const RuleWatch&) = delete;
 
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_trace(const TraceEvent& event) override;
+  void on_progress(const RunProgress& progress) override;
+  Stop has_seen_enough() override;
+  bool has_settled(Duration waited) override;
   void note_in(RunRecord& record) override;
   // For whoever has no run to follow: events in order of time, then note_in.
   void take(NodeEvent event);
@@ -57,8 +61,6 @@ class RuleWatch final : public RunObserver {
  private:
   void note_gaps(const RunRecord& record);
   void note_ends(const RunRecord& record);
-  void hear(const TraceEvent& event);
-  void wait_after_healing(RunParts& parts) const;
   void hold_what_waits(const RunRecord& record);
 
   std::vector<std::string> names_;  // of the rules

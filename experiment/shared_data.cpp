@@ -67,14 +67,17 @@ SharedDataWatch::SharedDataWatch(const TargetManifest& manifest, fs::file_time_t
   }
 }
 
-void SharedDataWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
-  callbacks.should_stop.join([this, &driver = parts.driver] {
-    if (driver.now() >= next_look_) {
-      next_look_ = driver.now() + look_interval;
-      look_for_other_runs();
-    }
-    return std::string();
-  });
+RunHooks SharedDataWatch::attach(RunParts& parts) {
+  driver_ = &parts.driver;
+  return {.on_tick = true};
+}
+
+Stop SharedDataWatch::on_tick() {
+  if (driver_->now() >= next_look_) {
+    next_look_ = driver_->now() + look_interval;
+    look_for_other_runs();
+  }
+  return {};
 }
 
 void SharedDataWatch::look_for_other_runs() {

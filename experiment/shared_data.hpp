@@ -17,7 +17,8 @@ namespace faultrig {
 class SharedDataWatch final : public RunObserver {
  public:
   SharedDataWatch(const TargetManifest& manifest, std::filesystem::file_time_type started);
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  Stop on_tick() override;
   // Sets `shared_file` and `catch_up->setup_doubt`. Call it after note_misplaced_data.
   void note_in(RunRecord& record) override;
 
@@ -29,6 +30,7 @@ class SharedDataWatch final : public RunObserver {
   std::filesystem::file_time_type started_;
   Time next_look_{};
   bool has_overlapped_ = false;
+  Driver* driver_ = nullptr;
 };
 
 }  // namespace faultrig

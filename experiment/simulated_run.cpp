@@ -55,22 +55,29 @@ class SimulationWatch final : public RunObserver {
     history_.expect(static_cast<std::size_t>(std::min(plan.rate * seconds * 5 / 4, most_expected)));
   }
 
-  void follow(RunParts& parts, RunCallbacks& callbacks) override {
-    callbacks.progress.join(extras_.callbacks.progress);
-    callbacks.should_stop.join([this] { return simulation_.given_up(); });
-    callbacks.should_stop.join(extras_.callbacks.should_stop);
-    callbacks.has_seen_enough.join(extras_.callbacks.has_seen_enough);
-    if (extras_.ends_when_broken) {
-      callbacks.has_seen_enough.join([this] {
-        return std::string(simulation_.violations().empty() ? "" : "an invariant is broken");
-      });
-    }
-    parts.on_event.join([this](const Event& event) { history_.add(event, event.index + 1); });
-    parts.on_event.join(extras_.on_event);
-    parts.on_trace.join(extras_.on_trace);
-    parts.rest = target_.rest;
-    if (target_.rest.count() > 0) parts.at_rest.join([this] { simulation_.at_rest(); });
+  RunHooks attach(RunParts&) override {
+    return {.on_event = true,
+            .on_trace = extras_.on_trace != nullptr,
+            .on_progress = extras_.on_progress != nullptr,
+            .on_tick = true,
+            .has_seen_enough = extras_.ends_when_broken,
+            .min_rest = target_.rest};
   }
+  void on_event(const Event& event) override {
+    history_.add(event, event.index + 1);
+    if (extras_.on_event) extras_.on_event(event);
+  }
+  void on_trace(const TraceEvent& event) override { extras_.on_trace(event); }
+  void on_progress(const RunProgress& progress) override { extras_.on_progress(progress); }
+  Stop on_tick() override {
+    Stop stop = extras_.should_stop ? extras_.should_stop() : Stop();
+    if (!simulation_.given_up().empty()) stop = Stop(simulation_.given_up());
+    return stop;
+  }
+  Stop has_seen_enough() override {
+    return simulation_.violations().empty() ? Stop() : Stop("an invariant is broken");
+  }
+  void after_rest() override { simulation_.at_rest(); }
 
   void note_in(RunRecord& record) override {
     record.simulation =
@@ -100,10 +107,12 @@ class OrderedRun final : public RunObserver {
         steering_(simulation, order, chooser != nullptr ? *chooser : listed_) {}
 
   sim::Steering& steering() { return steering_; }
-  void follow(RunParts& parts, RunCallbacks& callbacks) override {
+  RunHooks attach(RunParts& parts) override {
     folder_ = parts.folder;
-    callbacks.should_stop.join(
-        [this] { return std::string(steering_.is_dropped() ? "its order was dropped" : ""); });
+    return {.on_tick = true};
+  }
+  Stop on_tick() override {
+    return steering_.is_dropped() ? Stop("its order was dropped") : Stop();
   }
   void note_in(RunRecord& record) override {
     const std::size_t others = record.faults.size();

@@ -30,11 +30,12 @@ class Chooser;  // harness/sim/order.hpp
 
 struct SimulationExtras {
   const RunFolder* folder = nullptr;  // what a live run stores, and the nodes' traces
-  RunCallbacks callbacks = {};
+  std::function<Stop()> should_stop = {};
   sim::RunTrace* recording = nullptr;               // every step and draw
   std::function<void(const Event&)> on_event = {};  // of the history; may be empty
   // Every trace line, as a live node would write it; may be empty. Costs about as much as the rest.
   std::function<void(const TraceEvent&)> on_trace = {};
+  std::function<void(const RunProgress&)> on_progress = {};
   sim::RunListener* listener = nullptr;  // hears what nodes do; borrowed
   sim::Chooser* chooser = nullptr;       // in place of the steps of the plan's order; borrowed
   // As --stop-on-anomaly, and also at a broken invariant: for whoever asks only whether it fails.

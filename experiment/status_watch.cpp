@@ -58,9 +58,9 @@ StatusWatch::StatusWatch(Cluster& cluster, Driver& driver, LogWatch& logs,
                        !traits_of(plan.backend).uses_remote_hosts),
       has_unseen_restarts_(!manifest.units.empty() || traits_of(plan.backend).runs_on_kubernetes) {}
 
-void StatusWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
+RunHooks StatusWatch::attach(RunParts& parts) {
   is_active_ = !parts.is_simulated && parts.folder != nullptr && checker_.has_sources();
-  if (!is_active_) return;
+  if (!is_active_) return {};
   logs_.on_line([this, supervisor = parts.supervisor, liars = parts.liars](
                     const NodeName& node, const std::string& line) {
     // Damaged data may spread to any node.
@@ -69,18 +69,29 @@ void StatusWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
     checker_.note_sole_voter(nodes().size() <= leaving_.size() + 1);
     checker_.take(node, line, driver_.now());
   });
-  parts.on_event.join(
-      [this, &codec = parts.codec](const Event& event) { note_write(event, codec); });
-  callbacks.should_stop.join([this, &injector = parts.injector] {
-    count_running_time(injector.records());
-    return std::string();
-  });
-  if (ends_run_) {
-    callbacks.has_seen_enough.join([this] {
-      return std::string(checker_.violations().empty() ? "" : "the nodes logged a violation");
-    });
-  }
-  await_equal_indexes(parts);
+  codec_ = &parts.codec;
+  injector_ = &parts.injector;
+  RunHooks hooks{.on_event = true, .on_tick = true, .has_seen_enough = ends_run_};
+  if (checker_.reads_states()) hooks.settle_timeout = max_wait_for_indexes;
+  return hooks;
+}
+
+void StatusWatch::on_event(const Event& event) { note_write(event, *codec_); }
+
+Stop StatusWatch::on_tick() {
+  count_running_time(injector_->records());
+  return {};
+}
+
+Stop StatusWatch::has_seen_enough() {
+  return checker_.violations().empty() ? Stop() : Stop("the nodes logged a violation");
+}
+
+bool StatusWatch::has_settled(Duration waited) {
+  std::set<std::optional<std::int64_t>> indexes;
+  for (const NodeName& node : running_) indexes.insert(checker_.index_of(node));
+  const bool is_fresh = !checker_.has_query() || waited >= min_wait_for_indexes;
+  return (indexes.size() <= 1 && is_fresh) || waited >= max_wait_for_indexes;
 }
 
 void StatusWatch::note_write(const Event& event, const ClientCodec& codec) {
@@ -94,22 +105,6 @@ void StatusWatch::note_write(const Event& event, const ClientCodec& codec) {
   }
   const auto sent = writes_.extract(event.process);
   if (!sent.empty() && event.type == EventType::ok) checker_.note_write(event.node, sent.mapped());
-}
-
-void StatusWatch::await_equal_indexes(RunParts& parts) {
-  if (!checker_.reads_states()) return;
-  const Duration other_rest = parts.at_rest ? parts.rest : Duration{};
-  parts.rest = std::max(other_rest, max_wait_for_indexes);
-  parts.has_settled = [this, other_rest, others = parts.has_settled] {
-    if (!rest_began_) rest_began_ = driver_.now();
-    const Duration waited = driver_.now() - *rest_began_;
-    std::set<std::optional<std::int64_t>> indexes;
-    for (const NodeName& node : running_) indexes.insert(checker_.index_of(node));
-    const bool is_fresh = !checker_.has_query() || waited >= min_wait_for_indexes;
-    return ((others && others()) || waited >= other_rest) &&
-           ((indexes.size() <= 1 && is_fresh) || waited >= max_wait_for_indexes);
-  };
-  parts.at_rest.join([] {});  // the run rests only if somebody waits for the end of it
 }
 
 // A late look counts as a punctual one, because the node may have been starved just as we were.
@@ -203,18 +198,23 @@ ElectionWatch::ElectionWatch(const TargetManifest& manifest, const RunPlan& plan
       ends_run_(plan.stop_on_anomaly && plan.expected_checker.empty()),
       has_command_(!manifest.leader_command.empty()) {}
 
-void ElectionWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
-  if (leader_event_.empty()) return;
+RunHooks ElectionWatch::attach(RunParts& parts) {
+  if (leader_event_.empty()) return {};
   nodes_ = parts.cluster.nodes();
+  driver_ = &parts.driver;
   injector_ = &parts.injector;
-  parts.on_trace.join([this, &driver = parts.driver](const TraceEvent& event) {
-    has_seen_leader_ = has_seen_leader_ || event.event == leader_event_;
-    if (event.event == leader_event_) take(event, event.at.value_or(driver.now()));
-  });
   // A simulation ends where it always did, so that stored runs still replay.
-  if (!ends_run_ || parts.is_simulated) return;
-  callbacks.has_seen_enough.join(
-      [this] { return std::string(violation_ ? "two nodes led in one term" : ""); });
+  return {.on_trace = true, .has_seen_enough = ends_run_ && !parts.is_simulated};
+}
+
+void ElectionWatch::on_trace(const TraceEvent& event) {
+  if (event.event != leader_event_) return;
+  has_seen_leader_ = true;
+  take(event, event.at.value_or(driver_->now()));
+}
+
+Stop ElectionWatch::has_seen_enough() {
+  return violation_ ? Stop("two nodes led in one term") : Stop();
 }
 
 void ElectionWatch::take(const TraceEvent& event, Time now) {

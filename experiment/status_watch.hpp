@@ -29,8 +29,12 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
   StatusWatch(Cluster& cluster, Driver& driver, LogWatch& logs, const TargetManifest& manifest,
               const RunPlan& plan);
 
-  // Call this before LogWatch::follow.
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  // Must be attached before the LogWatch, to whose lines it subscribes.
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
+  Stop on_tick() override;
+  Stop has_seen_enough() override;
+  bool has_settled(Duration waited) override;
   void note_in(RunRecord& record) override;
 
   ClusterControls controls() override {
@@ -49,7 +53,6 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
  private:
   void note_write(const Event& event, const ClientCodec& codec);
   void count_running_time(const std::vector<FaultRecord>& faults);
-  void await_equal_indexes(RunParts& parts);
 
   Driver& driver_;
   LogWatch& logs_;
@@ -62,7 +65,8 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
   std::map<ProcessId, Time> writes_;  // in flight, and when they were sent
   Time last_count_{};
   std::size_t ended_faults_ = 0;  // so many of the first records have ended
-  std::optional<Time> rest_began_;
+  const ClientCodec* codec_ = nullptr;
+  const FaultInjector* injector_ = nullptr;
 };
 
 // Whether a line in which `node` mentions a leader seems to mean one of the other `nodes`.
@@ -80,7 +84,9 @@ bool is_about_other_leader(const std::string& line, const NodeName& node,
 class ElectionWatch final : public RunObserver {
  public:
   ElectionWatch(const TargetManifest& manifest, const RunPlan& plan);
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_trace(const TraceEvent& event) override;
+  Stop has_seen_enough() override;
   // Call this after the other observers, which may have reported the same violation.
   void note_in(RunRecord& record) override;
 
@@ -104,6 +110,7 @@ class ElectionWatch final : public RunObserver {
   std::set<NodeName> first_leaders_;    // of the first term, before any fault, if it has several
   std::optional<Claim> unclear_claim_;  // one of theirs that a follower might make too
   std::string partial_term_;            // see describe_partial_number
+  Driver* driver_ = nullptr;
 };
 
 }  // namespace faultrig

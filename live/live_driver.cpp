@@ -60,18 +60,18 @@ class LiveDriver : public Driver {
     while (*missing > 0) loop_.run_one();
   }
 
-  std::string drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
-                    const std::function<std::string()>& should_stop) override {
+  Stop drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
+             const std::function<Stop()>& should_stop) override {
     const Forgetting forgetting{*this};
     while (true) {
       loop_.poll();  // completions before invocations
-      if (const std::string why = should_stop ? should_stop() : ""; !why.empty()) {
+      if (Stop stop = should_stop ? should_stop() : Stop()) {
         forget_requests();
-        interpreter.abandon(why, now());
-        return why;
+        interpreter.abandon(stop.why, now());
+        return stop;
       }
       const Command command = interpreter.next(now());
-      if (std::holds_alternative<DoneCommand>(command)) return "";
+      if (std::holds_alternative<DoneCommand>(command)) return {};
       if (const auto* invoke = std::get_if<InvokeCommand>(&command))
         start(*invoke, interpreter, codec, injector);
       else

@@ -14,20 +14,23 @@ bool follows_primary(const TargetManifest& manifest, const RunPlan& plan) {
   return !client.has("command") && (is_on("primary") || is_on("cluster") || is_on("sentinel"));
 }
 
-void AcknowledgedLeader::follow(RunParts& parts, RunCallbacks& /*callbacks*/) {
-  parts.on_event.join([this, &parts](const Event& event) {
-    if (event.node.empty()) return;
-    if (event.type == EventType::invoke) {
-      const Invocation invocation{0, event.process, event.f, event.key, event.value, event.node};
-      if (!parts.codec.is_idempotent(invocation)) writing_.insert(event.process);
-      return;
-    }
-    if (writing_.erase(event.process) == 0) return;
-    if (!note_write(event.node, event.type == EventType::ok, !parts.injector.records().empty()))
-      return;
-    parts.on_trace({event.node, told_leader_event,
-                    Value::map({{"term", ++changes_}, {guessed_term, Value(true)}})});
-  });
+RunHooks AcknowledgedLeader::attach(RunParts& parts) {
+  parts_ = &parts;
+  return {.on_event = true};
+}
+
+void AcknowledgedLeader::on_event(const Event& event) {
+  if (event.node.empty()) return;
+  if (event.type == EventType::invoke) {
+    const Invocation invocation{0, event.process, event.f, event.key, event.value, event.node};
+    if (!parts_->codec.is_idempotent(invocation)) writing_.insert(event.process);
+    return;
+  }
+  if (writing_.erase(event.process) == 0) return;
+  if (!note_write(event.node, event.type == EventType::ok, !parts_->injector.records().empty()))
+    return;
+  parts_->observers.on_trace({event.node, told_leader_event,
+                              Value::map({{"term", ++changes_}, {guessed_term, Value(true)}})});
 }
 
 bool AcknowledgedLeader::note_write(const NodeName& node, bool is_acknowledged,

@@ -26,7 +26,8 @@ class AcknowledgedLeader final : public RunObserver {
   // That is for systems whose followers may forward writes.
   explicit AcknowledgedLeader(bool needs_refusals) : needs_refusals_(needs_refusals) {}
 
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
   // Takes the outcome of a write. Returns true if `node` has just become the leader.
   bool note_write(const NodeName& node, bool is_acknowledged, bool has_had_faults);
 
@@ -38,6 +39,7 @@ class AcknowledgedLeader final : public RunObserver {
   int streak_ = 0;  // of `writer_`
   bool has_many_writers_ = false;
   std::int64_t changes_ = 0;
+  const RunParts* parts_ = nullptr;
 };
 
 }  // namespace faultrig

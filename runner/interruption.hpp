@@ -25,14 +25,14 @@ class Cancellation {
 
   // Empty while the work may go on.
   Stop reason() const { return poll_ ? poll_() : Stop(); }
-  bool is_requested() const { return !reason().empty(); }
+  bool is_requested() const { return static_cast<bool>(reason()); }
   bool is_by_signal() const { return reason().cause == StopCause::signal; }
 
   // A cancellation that is also requested once `budget` has passed from now.
   Cancellation with_budget(std::chrono::nanoseconds budget) const {
     return Cancellation([outer = *this, end = machine_time() + budget] {
       Stop stop = outer.reason();
-      if (stop.empty() && machine_time() > end) stop = "the budget ended";
+      if (!stop && machine_time() > end) stop = "the budget ended";
       return stop;
     });
   }

@@ -62,10 +62,11 @@ class LiveRunObserver final : public RunObserver {
  public:
   LiveRunObserver(const Cancellation& cancellation, const std::set<std::string>& unasked)
       : cancellation_(cancellation), unasked_(unasked) {}
-  void follow(RunParts& parts, RunCallbacks& callbacks) override {
-    callbacks.should_stop.join([this] { return cancellation_.reason(); });
+  RunHooks attach(RunParts& parts) override {
     parts.liars.insert(unasked_.begin(), unasked_.end());
+    return {.on_tick = true};
   }
+  Stop on_tick() override { return cancellation_.reason(); }
 
  private:
   const Cancellation& cancellation_;
@@ -78,13 +79,14 @@ class LiveRunObserver final : public RunObserver {
 class ClientSetupWatch final : public RunObserver {
  public:
   explicit ClientSetupWatch(live::ClientRun& clients) : clients_(clients) {}
-  void follow(RunParts& parts, RunCallbacks& callbacks) override {
-    callbacks.progress.join([this](const RunProgress& progress) { phase_ = progress.phase; });
+  RunHooks attach(RunParts& parts) override {
     clients_.is_setup_suspect = [this, &injector = parts.injector] {
       return injector.records().empty() || phase_ == RunPhase::progress ||
              phase_ == RunPhase::recovery;
     };
+    return {.on_progress = true};
   }
+  void on_progress(const RunProgress& progress) override { phase_ = progress.phase; }
   void note_in(RunRecord& record) override {
     clients_.is_setup_suspect = nullptr;
     if (clients_.has_response || clients_.likely_cause.empty()) return;

@@ -13,14 +13,13 @@ namespace faultrig {
 
 class MainPhaseCpu final : public RunObserver {
  public:
-  void follow(RunParts&, RunCallbacks& callbacks) override {
-    callbacks.progress.join([this](const RunProgress& progress) {
-      const bool is_main = progress.phase == RunPhase::main;
-      if (is_main == was_main_) return;
-      const CpuUse cpu = threads_.since_last_call();
-      if (was_main_) cpu_ = cpu;
-      was_main_ = is_main;
-    });
+  RunHooks attach(RunParts&) override { return {.on_progress = true}; }
+  void on_progress(const RunProgress& progress) override {
+    const bool is_main = progress.phase == RunPhase::main;
+    if (is_main == was_main_) return;
+    const CpuUse cpu = threads_.since_last_call();
+    if (was_main_) cpu_ = cpu;
+    was_main_ = is_main;
   }
   void note_in(RunRecord& record) override { record.cpu = cpu_; }
 

@@ -13,9 +13,8 @@ class ProgressDisplay final : public RunObserver {
  public:
   enum class Style { none, lines, live };
   explicit ProgressDisplay(Style style) : style_(style) {}
-  void follow(RunParts&, RunCallbacks& callbacks) override {
-    callbacks.progress.join([this](const RunProgress& progress) { show(progress); });
-  }
+  RunHooks attach(RunParts&) override { return {.on_progress = true}; }
+  void on_progress(const RunProgress& progress) override { show(progress); }
   // Removes the live line, so that what follows starts on a clean one.
   void note_in(RunRecord& record) override;
 

@@ -84,7 +84,7 @@ Trial InProcessRunner::run(const RunRequest& request, const Cancellation& cancel
   }
   const Cancellation noted([&] {
     Stop stop = cancellation.reason();
-    trial.was_cancelled = trial.was_cancelled || !stop.empty();
+    if (stop) trial.was_cancelled = true;
     return stop;
   });
   trial.run = execute(request, folder ? &*folder : nullptr, noted);

@@ -44,14 +44,16 @@ ServiceStartup::ServiceStartup(Cluster& cluster, const TargetManifest& manifest,
   }
 }
 
-void ServiceStartup::follow(RunParts& parts, RunCallbacks&) {
+RunHooks ServiceStartup::attach(RunParts& parts) {
   driver_ = &parts.driver;
   injector_ = &parts.injector;
-  parts.not_ready = [this]() -> std::optional<AwaitedNode> {
-    const auto late = std::ranges::find(replicas_, false, &Replica::is_ready);
-    if (late == replicas_.end()) return std::nullopt;
-    return AwaitedNode{late->name, "was not ready"};
-  };
+  return {};
+}
+
+std::optional<AwaitedNode> ServiceStartup::unready_node() {
+  const auto late = std::ranges::find(replicas_, false, &Replica::is_ready);
+  if (late == replicas_.end()) return std::nullopt;
+  return AwaitedNode{late->name, "was not ready"};
 }
 
 void ServiceStartup::start(const NodeName& node) {

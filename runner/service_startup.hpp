@@ -27,7 +27,8 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
   ServiceStartup(Cluster& cluster, const TargetManifest& manifest, const RunFolder& folder,
                  std::optional<std::chrono::milliseconds> timeout);
 
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  std::optional<AwaitedNode> unready_node() override;
 
   void start(const NodeName& node) override;
   NodeStatus status(const NodeName& node) override;

@@ -43,7 +43,7 @@ class SimulationRunner final : public InProcessRunner {
   JudgedRun execute(const RunRequest& request, const RunFolder* folder,
                     const Cancellation& cancellation) override {
     SimulationExtras extras;
-    extras.callbacks.should_stop = [&] { return cancellation.reason(); };
+    extras.should_stop = [&] { return cancellation.reason(); };
     extras.on_trace = request.on_trace;
     extras.listener = request.listener;
     extras.chooser = request.chooser;

@@ -19,15 +19,15 @@ class SqlReplay final : public RunObserver {
 
   LiveTap tap() { return {this, clients_, &network_}; }
 
-  void follow(RunParts& parts, RunCallbacks& callbacks) override {
+  RunHooks attach(RunParts& parts) override {
     parts.main = from_function([this](const GeneratorContext&) {
       if (!std::exchange(has_begun_, true)) work();
       return std::optional<OperationSpec>();
     });
     parts.final = nullptr;
-    callbacks.has_seen_enough.join(
-        [this] { return std::string(has_begun_ ? "it only replayed SQL" : ""); });
+    return {.has_seen_enough = true};
   }
+  Stop has_seen_enough() override { return has_begun_ ? Stop("it only replayed SQL") : Stop(); }
 
   ExitCode conclude(const RunRecord& record) const {
     if (error_) std::rethrow_exception(error_);

@@ -6,14 +6,14 @@
 
 namespace faultrig {
 
-void TranscriptWriter::follow(RunParts& parts, RunCallbacks& /*callbacks*/) {
-  if (!is_wanted_ || parts.folder == nullptr) return;
+RunHooks TranscriptWriter::attach(RunParts& parts) {
+  if (!is_wanted_ || parts.folder == nullptr) return {};
   path_ = parts.folder->file(transcript_file);
   clients_.transcriber.set_clock([&driver = parts.driver] { return driver.now(); });
-  parts.on_event.join([this](const Event& event) { see(event); });
+  return {.on_event = true};
 }
 
-void TranscriptWriter::see(const Event& event) {
+void TranscriptWriter::on_event(const Event& event) {
   if (event.type == EventType::invoke) {
     invocations_[event.process] = event.index;
     return;

@@ -21,11 +21,11 @@ class TranscriptWriter final : public RunObserver {
   // A long run gets no transcript, which would outgrow the history that it keeps.
   TranscriptWriter(live::ClientRun& clients, const RunPlan& plan)
       : clients_(clients), is_wanted_(plan.keep_last.count() == 0) {}
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
   void note_in(RunRecord& record) override;
 
  private:
-  void see(const Event& event);
   void append(const std::string& line);
 
   live::ClientRun& clients_;

@@ -2,9 +2,13 @@
 
 namespace faultrig {
 
-void StopOnAnomaly::follow(RunParts& parts, RunCallbacks& callbacks) {
-  parts.on_event.join([this](const Event& event) { online_.feed(event); });
-  callbacks.has_seen_enough.join([this] { return online_.violation(); });
+RunHooks StopOnAnomaly::attach(RunParts&) { return {.on_event = true, .has_seen_enough = true}; }
+
+void StopOnAnomaly::on_event(const Event& event) { online_.feed(event); }
+
+Stop StopOnAnomaly::has_seen_enough() {
+  const std::string& violation = online_.violation();
+  return violation.empty() ? Stop() : Stop(violation);
 }
 
 }  // namespace faultrig

@@ -11,7 +11,9 @@ class StopOnAnomaly final : public RunObserver {
  public:
   // `workload` must outlive this. Requires workload.online.
   explicit StopOnAnomaly(Workload& workload) : online_(*workload.online) {}
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
+  Stop has_seen_enough() override;
 
  private:
   OnlineChecker& online_;

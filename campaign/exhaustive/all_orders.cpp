@@ -72,7 +72,7 @@ std::chrono::milliseconds time_to_serve(RunPlan plan, const TargetManifest& mani
   extras.on_event = [&](const Event& event) {
     if (!served && event.type == EventType::ok && role_of(event.f).changes) served = event.time;
   };
-  extras.callbacks.should_stop = [&] { return std::string(served ? "it serves" : ""); };
+  extras.should_stop = [&] { return served ? Stop("it serves") : Stop(); };
   simulate(plan, manifest, extras);
   return std::chrono::ceil<std::chrono::milliseconds>(served.value_or(longest_start)) +
          calm_after_start;
@@ -82,10 +82,10 @@ std::chrono::milliseconds time_to_serve(RunPlan plan, const TargetManifest& mani
 JudgedRun first_order_of(const ReadySimulation& ready) {
   bool is_over = false;
   SimulationExtras extras;
-  extras.callbacks.progress = [&](const RunProgress& now) {
+  extras.on_progress = [&](const RunProgress& now) {
     is_over = is_over || now.phase == RunPhase::healing;
   };
-  extras.callbacks.should_stop = [&] { return std::string(is_over ? "it is over" : ""); };
+  extras.should_stop = [&] { return is_over ? Stop("it is over") : Stop(); };
   return simulate(ready, *ready.plan.seed, extras);
 }
 

@@ -126,7 +126,7 @@ class OneWork {
       if (max_mb == 0) return limit_on_run(limits);
       return [time = limit_on_run(limits), messages = limit_on_messages(max_mb)] {
         const Stop flood = messages();
-        return flood.empty() ? Stop(time()) : flood;
+        return flood ? flood : Stop(time());
       };
     };
     return judging;

@@ -10,6 +10,7 @@
 #include "harness/client.hpp"
 #include "harness/faults/fault_injector.hpp"
 #include "harness/run/interpreter.hpp"
+#include "harness/run/run_record.hpp"
 
 namespace faultrig {
 
@@ -27,10 +28,9 @@ class Driver {
   virtual bool reports_leader_hints() const { return false; }
   // Runs the interpreter until it is done. Returns early when `should_stop` (asked at least every
   // 100 ms and after every event) says why: operations in flight are then abandoned. Returns that
-  // reason, or "" when the interpreter finished.
-  virtual std::string drive(Interpreter& interpreter, const ClientCodec& codec,
-                            FaultInjector& injector,
-                            const std::function<std::string()>& should_stop) = 0;
+  // reason, or none if the interpreter finished.
+  virtual Stop drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
+                     const std::function<Stop()>& should_stop) = 0;
 };
 
 }  // namespace faultrig

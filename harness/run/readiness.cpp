@@ -171,7 +171,7 @@ bool await_ready(const RunPlan& plan, const RunParts& parts, const std::function
     const Connectivity measured = parts.cluster.probe(probe_patience(deadline, now()));
     refuse_ended_nodes(parts.cluster, parts.folder);
     const std::optional<AwaitedNode> awaited =
-        measured.whole() && parts.not_ready ? parts.not_ready() : std::nullopt;
+        measured.whole() ? parts.observers.unready_node() : std::nullopt;
     if (measured.whole() && !awaited) return true;
     // A node that was being set up still has all of the time to get ready.
     const bool was_setting_up = sets_up;

@@ -10,7 +10,7 @@
 
 #include "harness/cluster.hpp"
 #include "harness/errors.hpp"
-#include "harness/run/run.hpp"
+#include "harness/run/run_observer.hpp"
 #include "harness/run/run_record.hpp"
 #include "harness/store.hpp"
 

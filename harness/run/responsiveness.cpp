@@ -78,7 +78,7 @@ std::vector<NodeName> Responsiveness::silent_since(Time since) const {
 
 void take_stacks_if_stuck(RunParts& parts, RunRecord& record) {
   if (parts.is_simulated || parts.folder == nullptr) return;
-  std::vector<NodeName> stuck = parts.stuck_nodes();
+  std::vector<NodeName> stuck = parts.observers.stuck_nodes();
   const bool lacks_progress = record.progress && !record.progress->reached;
   bool serves_nobody = false;
   if (const auto& recovery = record.recovery) {

@@ -6,7 +6,7 @@
 
 #include "checkers/history/event.hpp"
 #include "harness/cluster.hpp"
-#include "harness/run/run.hpp"
+#include "harness/run/run_observer.hpp"
 
 namespace faultrig {
 

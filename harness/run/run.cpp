@@ -43,12 +43,12 @@ constexpr int most_settles = 4;  // where clients are served and nodes go on cha
 
 class RunInProgress {
  public:
-  RunInProgress(const RunPlan& plan, RunParts parts, const RunCallbacks& callbacks)
+  RunInProgress(const RunPlan& plan, RunParts parts)
       : plan_(plan),
         parts_(std::move(parts)),
         injector_(parts_.injector),
         facts_(facts_of(plan)),
-        watch_(parts_, callbacks, record_, [this](const ClockReading& reading) {
+        watch_(parts_, record_, [this](const ClockReading& reading) {
           history_->note(reading.at, "clock-offsets", offsets_value(reading));
         }) {
     record_.plan = plan;
@@ -82,7 +82,8 @@ class RunInProgress {
       record_.started_at = written_at(plan_file);
       if (!store) store = HistoryRecorder::file_at(parts_.folder->file("history.jsonl"));
     }
-    history_.emplace(std::move(store), parts_.on_event);
+    history_.emplace(std::move(store),
+                     [this](const Event& event) { parts_.observers.on_event(event); });
     if (!get_ready()) return;
     main_phase();
   }
@@ -125,7 +126,7 @@ class RunInProgress {
       attempt([&] { publish_symptom(); });
       return watch_.look(nullptr);
     });
-    return watch_.stopped().empty();
+    return !watch_.is_stopped();
   }
 
   // --- the phases that clients take part in ---
@@ -220,14 +221,14 @@ class RunInProgress {
   }
 
   void check_setup() {
-    if (parts_.setup == nullptr || !watch_.stopped().empty()) return;
+    if (parts_.setup == nullptr || watch_.is_stopped()) return;
     SetupCheck& setup = *parts_.setup;
     setup.poll(now(), !injector_.records().empty());
     interpreter_->hold_faults(setup.holds_faults(now()));
     if (setup.error()) watch_.note(*setup.error());
   }
 
-  using Look = std::string (RunWatch::*)(const HistoryRecorder*);
+  using Look = Stop (RunWatch::*)(const HistoryRecorder*);
   void drive(GeneratorPtr generator, Look look = &RunWatch::look) {
     const CheckedCodec codec(parts_.codec);
     interpreter_->continue_with(std::move(generator));
@@ -243,7 +244,7 @@ class RunInProgress {
       if (interpreter_->in_flight() > 0) interpreter_->abandon(why, now());
     };
     try {
-      cut_off(parts_.driver.drive(*interpreter_, codec, injector_, look_around));
+      cut_off(parts_.driver.drive(*interpreter_, codec, injector_, look_around).why);
     } catch (const EnvironmentError& error) {
       cut_off(error.what());
       throw;
@@ -272,7 +273,7 @@ class RunInProgress {
     progress_.emplace(plan_, core, now());
     watch_.begin_phase(RunPhase::progress, now() + plan_.progress);
     // A request from before the core had a leader may get no answer in time. A new one must.
-    if (!serves_within(plan_.progress) && watch_.stopped().empty()) {
+    if (!serves_within(plan_.progress) && !watch_.is_stopped()) {
       if (!watch_.slow_down() || !serves_within(plan_.progress)) {
         serves_within(std::min(plan_.progress, plan_.timeout));
       }
@@ -302,7 +303,7 @@ class RunInProgress {
   // nodes get a restart. False if some node is still missing, or if the run is to stop.
   bool await_members_after_healing() {
     const auto is_overdue = [this] {
-      return record_.recovery && watch_.stopped().empty() &&
+      return record_.recovery && !watch_.is_stopped() &&
              std::ranges::any_of(pending_changes(), &PendingChange::has_precedent);
     };
     const Time began = now();
@@ -312,7 +313,7 @@ class RunInProgress {
       const std::size_t completed = parts_.supervisor->completed_changes();
       if (await_members(since + record_.recovery->timeout)) return true;
       const bool has_advanced = parts_.supervisor->completed_changes() > completed;
-      if (has_advanced || !watch_.stopped().empty()) continue;
+      if (has_advanced || watch_.is_stopped()) continue;
       if (!parts_.supervisor->restart_after_disk_errors()) break;
     }
     if (record_.recovery) changes_at_timeout_ = parts_.supervisor->completed_changes();
@@ -321,7 +322,7 @@ class RunInProgress {
   }
 
   void warn_of_missing_members() {
-    if (watch_.stopped().empty()) record_.warnings.push_back(injector_.unsettled());
+    if (!watch_.is_stopped()) record_.warnings.push_back(injector_.unsettled());
   }
 
   // A workload without final reads still has questions.
@@ -458,7 +459,7 @@ class RunInProgress {
     if (!parts_.resumes_after_final_reads) await_updates();
     final_reads();
     if (!record_.recovered && should_serve()) await_service();
-    if (record_.recovered || !watch_.stopped().empty()) return;
+    if (record_.recovered || watch_.is_stopped()) return;
     if (record_.recovery && record_.recovery->unserved_since) return;  // that verdict says it
     record_.warnings.push_back(
         fmt::format("no operation succeeded in the {} ms after healing", plan_.settle.count()));
@@ -541,7 +542,8 @@ class RunInProgress {
 
   // These come last, because an update may repair a replica that has stayed behind.
   void await_updates_of_replicas() {
-    if (!parts_.resumes_after_final_reads || !record_.recovered || !parts_.stuck_nodes().empty()) {
+    if (!parts_.resumes_after_final_reads || !record_.recovered ||
+        !parts_.observers.stuck_nodes().empty()) {
       return;
     }
     wait_for_system([&] { await_updates(); });
@@ -559,7 +561,7 @@ class RunInProgress {
   bool should_serve() { return history_->ok() > 0 && !served_after_healing_ && is_able_to_serve(); }
 
   bool is_able_to_serve() {
-    if (!record_.recovery || !record_.connected || !watch_.stopped().empty()) return false;
+    if (!record_.recovery || !record_.connected || watch_.is_stopped()) return false;
     const bool has_failed_progress = record_.progress && !record_.progress->reached;
     const auto is_down = [&](const NodeName& node) {
       return !why_down(parts_.cluster, node).empty();
@@ -582,7 +584,7 @@ class RunInProgress {
       is_asking = completed() > before;
     }
     interpreter_->ask_in_turn({});
-    if (history_->first_ok() && watch_.stopped().empty()) final_reads();
+    if (history_->first_ok() && !watch_.is_stopped()) final_reads();
     if (is_asking && should_serve()) record_.recovery->unserved_since = record_.connected;
   }
 
@@ -613,7 +615,7 @@ class RunInProgress {
       const std::size_t suspects = nodes_refusing_requests().size();
       record_.recovery->refusing = ask_until_none([this] { return nodes_refusing_requests(); });
       // The first response of a node that has just come back may be stale.
-      if (record_.recovery->refusing.size() < suspects && watch_.stopped().empty()) final_reads();
+      if (record_.recovery->refusing.size() < suspects && !watch_.is_stopped()) final_reads();
     });
   }
 
@@ -631,7 +633,7 @@ class RunInProgress {
       interpreter_->ask_in_turn(asked);
       drive(time_limit(plan_.timeout, until_ok(probe())));
       interpreter_->ask_in_turn({});
-      is_asking = completed() > before && watch_.stopped().empty();
+      is_asking = completed() > before && !watch_.is_stopped();
       is_last = is_last && suspects().size() >= asked.size();  // one success ends a round for all
     }
     return is_asking ? suspects() : std::vector<NodeName>();
@@ -656,15 +658,14 @@ class RunInProgress {
     }
     const std::string failure = recovery_failure(so_far);
     if (!failure.empty()) return "recovery: " + failure;
-    return parts_.stuck_nodes().empty() ? "" : "catch-up";
+    return parts_.observers.stuck_nodes().empty() ? "" : "catch-up";
   }
 
   // A search reads the file, and ends the wait if it has that finding already. A symptom must show
   // twice in a row, since every step of the recovery takes a moment.
   void publish_symptom() {
     if (parts_.is_simulated || parts_.folder == nullptr || !record_.healed || !record_.recovery ||
-        !watch_.stopped().empty() ||
-        now() < std::max(next_symptom_, *record_.healed + brief_wait)) {
+        watch_.is_stopped() || now() < std::max(next_symptom_, *record_.healed + brief_wait)) {
       return;
     }
     next_symptom_ = now() + symptom_interval;
@@ -675,15 +676,17 @@ class RunInProgress {
   }
 
   void come_to_rest() {
-    if (parts_.at_rest && leave_alone()) parts_.at_rest();
+    if (parts_.observers.wants_rest() && leave_alone()) parts_.observers.after_rest();
   }
 
   // False when the run is to stop.
   bool leave_alone() {
-    if (!parts_.has_settled) return wait(parts_.rest);
-    const Time deadline = now() + parts_.rest;
+    const RunObservers& observers = parts_.observers;
+    if (!observers.may_end_rest_early()) return wait(observers.max_rest());
+    const Time deadline = now() + observers.max_rest();
     watch_.look_at_everything();
-    while (!parts_.has_settled() && now() < deadline) {
+    if (!first_rest_began_) first_rest_began_ = now();
+    while (!observers.have_settled(now() - *first_rest_began_) && now() < deadline) {
       if (!wait(between_looks)) return false;
     }
     return true;
@@ -692,20 +695,20 @@ class RunInProgress {
   // A node may stop serving on purpose after a disk error, so it gets one restart before the system
   // is blamed.
   void retry_after_disk_errors() {
-    if (parts_.supervisor == nullptr || !record_.healed || !watch_.stopped().empty()) return;
+    if (parts_.supervisor == nullptr || !record_.healed || watch_.is_stopped()) return;
     RecoveryRecord* const recovery = record_.recovery ? &*record_.recovery : nullptr;
     const bool has_failed =
         recovery != nullptr && (recovery->unserved_since || !recovery->not_listening.empty() ||
                                 !recovery->unresponsive.empty() || !recovery->refusing.empty() ||
                                 !recovery->without_updates.empty());
-    if (!has_failed && parts_.stuck_nodes().empty()) return;
+    if (!has_failed && parts_.observers.stuck_nodes().empty()) return;
     if (!parts_.supervisor->restart_after_disk_errors()) return;
     if (recovery != nullptr) *recovery = {recovery->timeout, recovery->needs_operator};
     record_.connected.reset();
     wait_for_system([&] { measure_connectivity(); });
-    if (has_failed && watch_.stopped().empty()) wait_for_system([&] { final_phase(); });
-    if (watch_.stopped().empty()) wait_for_system([&] { await_responses(); });
-    if (record_.connected && watch_.stopped().empty()) wait_for_system([&] { come_to_rest(); });
+    if (has_failed && !watch_.is_stopped()) wait_for_system([&] { final_phase(); });
+    if (!watch_.is_stopped()) wait_for_system([&] { await_responses(); });
+    if (record_.connected && !watch_.is_stopped()) wait_for_system([&] { come_to_rest(); });
     if (has_failed) await_updates_of_replicas();
     if (has_failed) await_service_of_each_node();
   }
@@ -714,7 +717,7 @@ class RunInProgress {
 
   void finish() {
     const bool has_questions = record_.main_ended && record_.saw_enough.empty();
-    if (has_questions && watch_.stopped().empty() && plan_.progress.count() > 0) {
+    if (has_questions && !watch_.is_stopped() && plan_.progress.count() > 0) {
       attempt([&] { prove_progress(); });
     }
     watch_.begin_phase(RunPhase::healing, now() + plan_.settle);
@@ -728,7 +731,7 @@ class RunInProgress {
     heal();
     // Final reads that are compared do not wait for the recovery timeout.
     if (plan_.convergence.count() > 0) watch_.slow_down();
-    if (has_questions && watch_.stopped().empty() && !broken_promise_) {
+    if (has_questions && !watch_.is_stopped() && !broken_promise_) {
       // Where no node runs, waiting for connections and answers is for nothing.
       bool some_runs = false;
       wait_for_system([&] {
@@ -737,21 +740,21 @@ class RunInProgress {
         some_runs = warn_of_missing_nodes(parts_.cluster, record_.warnings);
         if (some_runs && all_are_back) measure_connectivity();
       });
-      if (some_runs && watch_.stopped().empty()) attempt([&] { await_convergence(); });
-      if (some_runs && watch_.stopped().empty()) wait_for_system([&] { final_phase(); });
-      if (some_runs && watch_.stopped().empty()) wait_for_system([&] { await_responses(); });
+      if (some_runs && !watch_.is_stopped()) attempt([&] { await_convergence(); });
+      if (some_runs && !watch_.is_stopped()) wait_for_system([&] { final_phase(); });
+      if (some_runs && !watch_.is_stopped()) wait_for_system([&] { await_responses(); });
       // A node can also fail to start after it has opened its port.
-      if (some_runs && watch_.stopped().empty()) wait_for_system([&] { await_restarts(); });
+      if (some_runs && !watch_.is_stopped()) wait_for_system([&] { await_restarts(); });
     }
     // A node that does not respond will not catch up either.
     const bool is_stuck = record_.recovery && !record_.recovery->unresponsive.empty();
-    if (record_.connected && !is_stuck && watch_.stopped().empty()) {
+    if (record_.connected && !is_stuck && !watch_.is_stopped()) {
       wait_for_system([&] { come_to_rest(); });
     }
     if (has_questions && !is_stuck) await_updates_of_replicas();
     if (has_questions && !is_stuck) await_service_of_each_node();
     if (has_questions && !broken_promise_) attempt([&] { retry_after_disk_errors(); });
-    if (has_questions && record_.recovery && watch_.stopped().empty()) {
+    if (has_questions && record_.recovery && !watch_.is_stopped()) {
       // Only a change that has had its whole wait counts.
       if (parts_.supervisor->completed_changes() == changes_at_timeout_) {
         record_.recovery->pending_changes = pending_changes();
@@ -765,7 +768,7 @@ class RunInProgress {
       for (std::string& remark : parts_.cluster.diagnostics().remarks()) {
         record_.warnings.push_back(std::move(remark));
       }
-      if (watch_.stopped().empty()) attempt([&] { take_stacks_if_stuck(parts_, record_); });
+      if (!watch_.is_stopped()) attempt([&] { take_stacks_if_stuck(parts_, record_); });
     }
     if (parts_.setup != nullptr) parts_.setup->note_worker_errors();
     stop_nodes();
@@ -811,6 +814,7 @@ class RunInProgress {
   std::optional<std::size_t> changes_at_timeout_;  // of members, completed when that wait ended
   std::string last_symptom_;
   Time next_symptom_{};
+  std::optional<Time> first_rest_began_;
   bool served_after_healing_ = false;
   std::optional<ProgressProbe> progress_;  // during the progress check
   std::string waited_for_;                 // beyond the time of the main phase
@@ -823,9 +827,9 @@ class RunInProgress {
 
 }  // namespace
 
-RunRecord run_experiment(const RunPlan& plan, RunParts parts, const RunCallbacks& callbacks) {
+RunRecord run_experiment(const RunPlan& plan, RunParts parts) {
   if (!plan.seed) throw std::logic_error("run_experiment: the plan's seed is not fixed");
-  return RunInProgress(plan, std::move(parts), callbacks).carry_out();
+  return RunInProgress(plan, std::move(parts)).carry_out();
 }
 
 }  // namespace faultrig

@@ -8,13 +8,11 @@
 // middle ends the run but not the record: it is noted, and what history exists is kept and checked.
 #pragma once
 
-#include <concepts>
 #include <functional>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -25,48 +23,7 @@
 
 namespace faultrig {
 
-// A callback that several observers of a run want: each joins, and none takes the place of another.
-
-template <typename Signature>
-class Joined;
-
-template <typename Result, typename... Arguments>
-class Joined<Result(Arguments...)> {
- public:
-  using Callback = std::function<Result(Arguments...)>;
-
-  Joined() = default;
-  template <std::invocable<Arguments...> Callable>
-  Joined(Callable callback) {
-    Callback one(std::move(callback));
-    if (one) all_.push_back(std::move(one));
-  }
-
-  void join(const Joined& others) {
-    all_.insert(all_.end(), others.all_.begin(), others.all_.end());
-  }
-  // False where nobody has joined.
-  explicit operator bool() const { return !all_.empty(); }
-
-  // Calls everybody in the order in which they joined. Where they answer in words, the first that
-  // says anything counts.
-  Result operator()(Arguments... arguments) const {
-    if constexpr (std::is_void_v<Result>) {
-      for (const Callback& callback : all_) callback(arguments...);
-    } else {
-      Result first{};
-      for (const Callback& callback : all_) {
-        Result answer = callback(arguments...);
-        if (first.empty()) first = std::move(answer);
-      }
-      return first;
-    }
-  }
-
- private:
-  std::vector<Callback> all_;
-};
-
+class RunObservers;
 class SetupCheck;
 class Supervisor;
 
@@ -86,16 +43,7 @@ struct RunParts {
   GeneratorPtr main;   // clients and nemesis, unbounded or bounded; the run adds the time limit
   GeneratorPtr final;  // clients, after healing; may be nullptr
   const RunFolder* folder;  // nullptr: nothing is stored, as when thousands of runs are simulated
-  Joined<void(const TraceEvent&)> on_trace;  // roles for the nemesis
-  Joined<void(const Event&)> on_event = {};  // every event of the history as it happens
-  // Called when, after the final reads, the nodes have been left alone for `rest`, unless the run
-  // was cut short.
-  Duration rest{};
-  Joined<void()> at_rest = {};
-  // Asked again and again while they are left alone: ends the rest early. May be empty.
-  std::function<bool()> has_settled = {};
-  // The first node that is not ready although it accepts connections. May be empty.
-  std::function<std::optional<AwaitedNode>()> not_ready = {};
+  const RunObservers& observers;
   // Clients, while some nodes are cut off, for the proof of progress; nullptr: `final`.
   GeneratorPtr probe = nullptr;
   std::set<NodeName> liars = {};  // whom no client asks
@@ -108,8 +56,6 @@ struct RunParts {
   Supervisor* supervisor = nullptr;
   bool is_simulated = false;
   bool follows_leader = false;  // clients may leave a node that refuses them (leader_routing.hpp)
-  // Asked just before the nodes are stopped: those that an observer has found to be stuck.
-  Joined<std::vector<NodeName>()> stuck_nodes = {};
   SetupCheck* setup = nullptr;  // nullptr if the setup is not the user's to get wrong
   Duration final_wait{};        // how much longer `final` may take once the system serves
   // Continues the clients' load after healing, until updates work again; may be nullptr.
@@ -143,16 +89,8 @@ struct RunProgress {
   std::vector<std::string> faults;  // in force just now
 };
 
-struct RunCallbacks {
-  Joined<void(const RunProgress&)> progress;
-  Joined<Stop()> should_stop;
-  // Why more load would tell nothing new, "" while it might: ends the main phase, after which the
-  // run heals and stops without further questions.
-  Joined<std::string()> has_seen_enough = {};
-};
-
 // The caller fills in the record's version, repeat_with and target_summary. Never throws
 // EnvironmentError once the folder exists.
-RunRecord run_experiment(const RunPlan& plan, RunParts parts, const RunCallbacks& callbacks);
+RunRecord run_experiment(const RunPlan& plan, RunParts parts);
 
 }  // namespace faultrig

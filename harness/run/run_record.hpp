@@ -111,21 +111,21 @@ bool shows_service(const Event& event);
 // faultrig itself did not run.
 std::string starvation_during(Duration length, Duration cpu_wait, Duration stalled);
 
-// Why a run ends before its plan does. The cause decides exit codes and grades; the words are for
-// people.
-
+// The kind of reason for which a run ends early. It decides exit codes and grades.
 enum class StopCause {
   other,
   signal,  // as Ctrl-C sends one
   flood,   // the nodes sent each other more than a lab allows
 };
 
-// Empty: the run goes on. Words alone make one whose cause nobody needs to tell from others.
+// A reason to end a run or a phase early, with a message for the user. A Stop without a message
+// converts to false, and means that the run continues.
 struct Stop {
-  Stop(std::string words = "", StopCause by = StopCause::other)
+  Stop() = default;
+  Stop(std::string words, StopCause by = StopCause::other)
       : why(std::move(words)), cause(why.empty() ? StopCause::other : by) {}
   Stop(const char* words) : why(words) {}
-  bool empty() const { return why.empty(); }
+  explicit operator bool() const { return !why.empty(); }
 
   std::string why;
   StopCause cause = StopCause::other;

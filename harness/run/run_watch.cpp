@@ -53,13 +53,13 @@ void RunWatch::begin_phase(RunPhase phase, Time ends) {
         if (node.name == unready->node) note_end(node, unready->cause);
       }
     }
-    if (stopped_.empty()) stopped_ = error.what();
+    if (!stop_) stop_ = Stop(error.what());
   } else if (record_.environment_error != error.what()) {
     record_.warnings.emplace_back(error.what());
   }
 }
 
-[[gnu::flatten, gnu::noinline]] std::string RunWatch::look(const HistoryRecorder* history) {
+[[gnu::flatten, gnu::noinline]] Stop RunWatch::look(const HistoryRecorder* history) {
   const Time now = parts_.driver.now();
   const Duration gap = now - std::exchange(last_look_, now);
   if (gap > min_stall && !parts_.is_simulated) stalled_ += gap;
@@ -76,12 +76,14 @@ void RunWatch::begin_phase(RunPhase phase, Time ends) {
   }
   if (is_due(next_progress_, now, progress_interval)) show_progress(history);
   if (history != nullptr && history->failure()) note(*history->failure());
-  if (stopped_.empty() && callbacks_.should_stop) {
-    const Stop stop = callbacks_.should_stop();
-    if (!stop.empty()) record_.interrupted = stopped_ = stop.why;
+  if (stop_) return stop_;
+  if (Stop stop = parts_.observers.on_tick()) {
+    record_.interrupted = stop.why;
     record_.stopped_by = stop.cause;
+    stop_ = stop;
+    return stop;
   }
-  return stopped_.empty() ? std::string() : stopped_;
+  return {};
 }
 
 bool RunWatch::slow_down() {
@@ -91,12 +93,13 @@ bool RunWatch::slow_down() {
   return true;
 }
 
-[[gnu::flatten, gnu::noinline]] std::string RunWatch::look_for_enough(
-    const HistoryRecorder* history) {
-  std::string stop = look(history);
-  if (!stop.empty() || !callbacks_.has_seen_enough) return stop;
-  record_.saw_enough = callbacks_.has_seen_enough();
-  return record_.saw_enough;
+[[gnu::flatten, gnu::noinline]] Stop RunWatch::look_for_enough(const HistoryRecorder* history) {
+  if (Stop stop = look(history)) return stop;
+  if (Stop enough = parts_.observers.has_seen_enough()) {
+    record_.saw_enough = enough.why;
+    return enough;
+  }
+  return {};
 }
 
 void RunWatch::look_at_everything() {
@@ -119,7 +122,7 @@ void RunWatch::look_at_trace() {
 
 [[gnu::noinline]] void RunWatch::poll_trace() {
   for (const TraceEvent& event : parts_.cluster.new_trace()) {
-    if (parts_.on_trace) parts_.on_trace(event);
+    parts_.observers.on_trace(event);
   }
 }
 
@@ -172,7 +175,7 @@ bool RunWatch::is_held_down(const NodeName& node) const {
 }
 
 [[gnu::noinline]] void RunWatch::show_progress(const HistoryRecorder* history) {
-  if (!callbacks_.progress) return;
+  if (!parts_.observers.wants_progress()) return;
   if (history != nullptr) {
     ok_ = history->ok();
     fail_ = history->fail();
@@ -182,7 +185,7 @@ bool RunWatch::is_held_down(const NodeName& node) const {
   for (const FaultRecord& fault : parts_.injector.records()) {
     if (!fault.ended) progress.faults.push_back(fault.kind);
   }
-  callbacks_.progress(progress);
+  parts_.observers.on_progress(progress);
 }
 
 }  // namespace faultrig

@@ -13,7 +13,7 @@
 
 #include "checkers/history/event.hpp"
 #include "harness/errors.hpp"
-#include "harness/run/run.hpp"
+#include "harness/run/run_observer.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
@@ -72,13 +72,12 @@ class RunWatch {
  public:
   // All borrowed; `record` gets the deaths, how the clocks were wrong, and what went wrong; `note`
   // is told of the clocks too.
-  RunWatch(RunParts& parts, const RunCallbacks& callbacks, RunRecord& record,
-           std::function<void(const ClockReading&)> note)
-      : parts_(parts), callbacks_(callbacks), record_(record), note_(std::move(note)) {}
+  RunWatch(RunParts& parts, RunRecord& record, std::function<void(const ClockReading&)> note)
+      : parts_(parts), record_(record), note_(std::move(note)) {}
 
   void begin_phase(RunPhase phase, Time ends);
   // For Driver::drive: why to stop, or "". Never throws EnvironmentError; it becomes the reason.
-  std::string look(const HistoryRecorder* history);
+  Stop look(const HistoryRecorder* history);
   // Everything at once, whenever it was last looked at; for the end of a phase.
   void look_at_everything();
   bool slow_down();  // as ClockControl::slow_down, and records it
@@ -86,9 +85,9 @@ class RunWatch {
   // Throws EnvironmentError.
   void look_at_processes() { poll_deaths(); }
   // For the main phase: why to stop or why no more is needed, or "".
-  std::string look_for_enough(const HistoryRecorder* history);
-  // Why the run is to end early; "" while it goes on.
-  const std::string& stopped() const { return stopped_; }
+  Stop look_for_enough(const HistoryRecorder* history);
+  // Returns whether an interruption or an error is ending the run early.
+  bool is_stopped() const { return static_cast<bool>(stop_); }
   // For how long in all this process did not run, as when the host is suspended or swapping.
   Duration stalled() const { return stalled_; }
   // The machine refused something: the first such error ends the run, later ones are warnings.
@@ -102,12 +101,11 @@ class RunWatch {
   bool is_held_down(const NodeName& node) const;
 
   RunParts& parts_;
-  const RunCallbacks& callbacks_;
   RunRecord& record_;
   std::function<void(const ClockReading&)> note_;
   RunPhase phase_ = RunPhase::starting;
   Time phase_ends_{};
-  std::string stopped_;
+  Stop stop_;
   Time last_look_{};
   Duration stalled_{};
   Time next_trace_{};

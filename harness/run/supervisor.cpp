@@ -205,15 +205,13 @@ int Supervisor::begin_removal(const NodeName& name, const NodeName& other) {
   return inner().members().begin_removal(name, other);
 }
 
-void Supervisor::follow(RunParts& parts) {
+RunHooks Supervisor::attach(RunParts& parts) {
   injector_ = &parts.injector;
   setup_ = parts.setup;
-  if (logs_ != nullptr || std::ranges::any_of(nodes_, &Node::is_service)) {
-    parts.on_event.join([this](const Event& event) { see(event); });
-  }
+  return {.on_event = logs_ != nullptr || std::ranges::any_of(nodes_, &Node::is_service)};
 }
 
-void Supervisor::see(const Event& event) {
+void Supervisor::on_event(const Event& event) {
   if (event.type == EventType::invoke) {
     invoked_[event.process] = event.time;
     return;

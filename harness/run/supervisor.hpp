@@ -22,16 +22,16 @@
 #include "harness/errors.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/forwarding_cluster.hpp"
+#include "harness/run/run_observer.hpp"
 #include "harness/run/run_record.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
 
-class SetupCheck;
-
-struct RunParts;
-
-class Supervisor final : public ForwardingCluster, public DiskControl, public MemberControl {
+class Supervisor final : public ForwardingCluster,
+                         public DiskControl,
+                         public MemberControl,
+                         public RunObserver {
  public:
   // `logs` is the folder in which the nodes' output arrives; nullptr in a simulation, where it
   // comes with NodeStatus. The cluster and the manifest must outlive the supervisor.
@@ -55,8 +55,8 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   bool terminate(const NodeName& node) override;
   int begin_removal(const NodeName& node, const NodeName& other) override;
 
-  // Lets it see the run's faults and the clients' requests.
-  void follow(RunParts& parts);
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
   // The cluster is ready. Until then an exit is a setup error, which readiness.hpp reports. A
   // restarted process that exits within `startup_time` has failed to start.
   void begin(Duration startup_time);
@@ -85,7 +85,7 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   std::vector<PendingChange> pending_changes() const;
   std::size_t completed_changes() const { return completed_changes_.size(); }
   // Call this after the nodes have been released.
-  void note_in(RunRecord& record);
+  void note_in(RunRecord& record) override;
 
  private:
   struct Exit {
@@ -138,7 +138,6 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   bool read_output(Node& node, std::uint64_t max_bytes);
   void read_assertions_again(Node& node);
   void take_line(Node& node, std::string_view line);
-  void see(const Event& event);
   bool has_had_faults() const;
   bool was_disturbed(const Node& node, Time until) const;
   bool has_less_space_than(std::uintmax_t bytes) const;

@@ -91,8 +91,8 @@ class SimDriver final : public Driver {
   explicit SimDriver(Simulation& simulation, Steering* steering = nullptr)
       : simulation_(simulation), steering_(steering) {}
   Time now() override { return simulation_.now(); }
-  std::string drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
-                    const std::function<std::string()>& should_stop) override;
+  Stop drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
+             const std::function<Stop()>& should_stop) override;
 
  private:
   void start(InvokeCommand&& command, Interpreter& interpreter, const ClientCodec& codec,

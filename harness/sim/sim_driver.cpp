@@ -20,25 +20,24 @@ Completion completion_of(const ClientCodec& codec, const Invocation& invocation,
 
 }  // namespace
 
-std::string SimDriver::drive(Interpreter& interpreter, const ClientCodec& codec,
-                             FaultInjector& injector,
-                             const std::function<std::string()>& should_stop) {
+Stop SimDriver::drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
+                      const std::function<Stop()>& should_stop) {
   Time asleep_until{};  // the interpreter has nothing to start before, unless something ends
   while (true) {
-    if (const std::string why = should_stop ? should_stop() : ""; !why.empty()) {
+    if (Stop stop = should_stop ? should_stop() : Stop()) {
       for (std::size_t worker = 0; worker < asked_.size(); ++worker) {
         if (asked_[worker]) simulation_.disconnect(static_cast<WorkerId>(worker));
         asked_[worker].reset();
       }
-      interpreter.abandon(why, now());
+      interpreter.abandon(stop.why, now());
       if (steering_ != nullptr) steering_->let_go();
-      return why;
+      return stop;
     }
     if (now() >= asleep_until) {
       Command command = interpreter.next(now());
       if (std::holds_alternative<DoneCommand>(command)) {
         if (steering_ != nullptr) steering_->let_go();
-        return "";
+        return {};
       }
       if (auto* invoke = std::get_if<InvokeCommand>(&command)) {
         start(std::move(*invoke), interpreter, codec, injector);

@@ -89,27 +89,24 @@ class SqlInvariantWatch final : public RunObserver {
     }
   }
 
-  void follow(RunParts& parts, RunCallbacks& callbacks) override {
+  RunHooks attach(RunParts& parts) override {
     driver_ = &parts.driver;
-    callbacks.progress.join([this](const RunProgress& progress) {
-      const RunPhase before = std::exchange(phase_, progress.phase);
-      if (before == RunPhase::starting && phase_ == RunPhase::main) check_before_load();
-      // Without faults, the run may be a try, which has no checks after healing.
-      if (before == RunPhase::main && phase_ == RunPhase::healing && !has_faults_) check_now();
-    });
-    callbacks.should_stop.join([this] {
-      if (phase_ == RunPhase::main) send_due_queries();
-      loop_.poll();
-      return std::string();
-    });
-    const Duration other_rest = parts.at_rest ? parts.rest : Duration{};
-    parts.rest = std::max({other_rest, settle_, max_drain_time}) + invariant_timeout;
-    parts.has_settled = [this, other_rest, others = parts.has_settled] {
-      const bool is_done = check_after_healing();
-      return ((others && others()) || driver_->now() >= *final_since_ + other_rest) && is_done;
-    };
-    parts.at_rest.join([] {});  // the run rests only if somebody waits for the end of it
+    return {.on_progress = true,
+            .on_tick = true,
+            .settle_timeout = std::max(settle_, max_drain_time) + invariant_timeout};
   }
+  void on_progress(const RunProgress& progress) override {
+    const RunPhase before = std::exchange(phase_, progress.phase);
+    if (before == RunPhase::starting && phase_ == RunPhase::main) check_before_load();
+    // Without faults, the run may be a try, which has no checks after healing.
+    if (before == RunPhase::main && phase_ == RunPhase::healing && !has_faults_) check_now();
+  }
+  Stop on_tick() override {
+    if (phase_ == RunPhase::main) send_due_queries();
+    loop_.poll();
+    return {};
+  }
+  bool has_settled(Duration) override { return check_after_healing(); }
 
   void note_in(RunRecord& record) override {
     RulesRecord& rules = record.rules ? *record.rules : record.rules.emplace();

@@ -300,11 +300,13 @@ ServiceDesk::ServiceDesk(ClientNetwork& network, std::uint64_t seed)
 
 ServiceDesk::~ServiceDesk() = default;
 
-void ServiceDesk::follow(RunParts& parts, RunCallbacks& callbacks) {
+RunHooks ServiceDesk::attach(RunParts& parts) {
   implementation_->open(parts.cluster.nodes());
-  callbacks.progress.join([this](const RunProgress& progress) {
-    if (progress.phase == RunPhase::stopping) implementation_->ask_all();
-  });
+  return {.on_progress = true};
+}
+
+void ServiceDesk::on_progress(const RunProgress& progress) {
+  if (progress.phase == RunPhase::stopping) implementation_->ask_all();
 }
 
 void ServiceDesk::note_in(RunRecord& record) { implementation_->note_in(record); }

@@ -24,7 +24,8 @@ class ServiceDesk final : public RunObserver {
   ServiceDesk& operator=(const ServiceDesk&) = delete;
 
   // Joins last: what it does before the nodes are stopped takes a moment.
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_progress(const RunProgress& progress) override;
   // How many messages the nodes sent, and what is wrong with their programs.
   void note_in(RunRecord& record) override;
 

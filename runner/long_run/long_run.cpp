@@ -79,19 +79,27 @@ LongRun::~LongRun() {
   std::filesystem::remove(sifted_, ignored);
 }
 
-void LongRun::follow(RunParts& parts, RunCallbacks& callbacks) {
+RunHooks LongRun::attach(RunParts& parts) {
+  driver_ = &parts.driver;
   file_.emplace(history_);
   parts.store_history = [this](const std::string& line) { store(line); };
-  hours_.follow(parts, callbacks);
-  // Asked in the main phase alone: what the final reads rest on stays as it is.
-  callbacks.has_seen_enough.join([this, &driver = parts.driver] {
-    try {
-      look(driver.now());
-    } catch (const EnvironmentError& error) {
-      failure_ = error;
-    }
-    return anomaly_;
-  });
+  RunHooks hooks = hours_.attach(parts);
+  hooks.has_seen_enough = true;
+  return hooks;
+}
+
+void LongRun::on_event(const Event& event) { hours_.on_event(event); }
+
+void LongRun::on_progress(const RunProgress& progress) { hours_.on_progress(progress); }
+
+Stop LongRun::has_seen_enough() {
+  // The history is pruned only in the main phase, so what the final reads depend on is kept.
+  try {
+    look(driver_->now());
+  } catch (const EnvironmentError& error) {
+    failure_ = error;
+  }
+  return anomaly_;
 }
 
 void LongRun::store(const std::string& line) {
@@ -181,20 +189,21 @@ void LongRun::close_logs(RunRecord& record) const {
 HourBook::HourBook(const RunFolder& folder, std::string title, bool is_quiet)
     : folder_(folder.path()), title_(std::move(title)), is_quiet_(is_quiet) {}
 
-void HourBook::follow(RunParts& parts, RunCallbacks& callbacks) {
+RunHooks HourBook::attach(RunParts& parts) {
   injector_ = &parts.injector;
-  parts.on_event.join([this](const Event& event) { count(event); });
-  callbacks.progress.join([this](const RunProgress& progress) {
-    const bool is_main = progress.phase == RunPhase::main;
-    if (is_main && !begun_) begun_ = progress.now;
-    if (!begun_ || has_ended_) return;
-    // What is left of the last second begins no new hour.
-    pass_time(is_main ? std::min(progress.now, progress.phase_ends - Duration(1)) : progress.now);
-    has_ended_ = !is_main;
-  });
+  return {.on_event = true, .on_progress = true};
 }
 
-void HourBook::count(const Event& event) {
+void HourBook::on_progress(const RunProgress& progress) {
+  const bool is_main = progress.phase == RunPhase::main;
+  if (is_main && !begun_) begun_ = progress.now;
+  if (!begun_ || has_ended_) return;
+  // What is left of the last second begins no new hour.
+  pass_time(is_main ? std::min(progress.now, progress.phase_ends - Duration(1)) : progress.now);
+  has_ended_ = !is_main;
+}
+
+void HourBook::on_event(const Event& event) {
   if (!begun_ || has_ended_) return;
   Hour& hour = hours_.back();
   if (event.type == EventType::fail) ++hour.failed;

@@ -24,11 +24,13 @@ namespace faultrig {
 // Counts what happens in each hour of a long run's main phase, and tells it: a line on standard
 // error and in hours.jsonl when the hour is over, and all hours so far in hours.html.
 
-class HourBook {
+class HourBook final : public RunObserver {
  public:
   HourBook(const RunFolder& folder, std::string title, bool is_quiet);
 
-  void follow(RunParts& parts, RunCallbacks& callbacks);
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
+  void on_progress(const RunProgress& progress) override;
   // `state`: how far the checking has come. Throws EnvironmentError.
   void write_page(const std::string& state);
   // Tells the hour that has begun. What the disk refuses becomes a warning of the record.
@@ -37,7 +39,6 @@ class HourBook {
   std::vector<std::string> doubts() const;
 
  private:
-  void count(const Event& event);
   void pass_time(Time now);
   void measure();
   void report_hour();
@@ -89,7 +90,10 @@ class LongRun final : public RunObserver {
   LongRun(const LongRun&) = delete;
   LongRun& operator=(const LongRun&) = delete;
 
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
+  void on_progress(const RunProgress& progress) override;
+  Stop has_seen_enough() override;
   void note_in(RunRecord& record) override;
   // To be called when nobody writes traces any more. What the disk refuses becomes a warning.
   void close_logs(RunRecord& record) const;
@@ -103,6 +107,7 @@ class LongRun final : public RunObserver {
 
   const RunPlan& plan_;
   const Workload& workload_;
+  Driver* driver_ = nullptr;
   std::filesystem::path history_, sifted_;
   std::optional<LineFile> file_;
   LineNumbers numbers_;

@@ -41,10 +41,10 @@ const RunPlan& MachineTurn::attach_to(RunContext& context, const Experiment& beg
   return followed_;
 }
 
-void MachineTurn::follow(RunParts& parts, RunCallbacks&) {
-  parts.on_event.join([this](const Event& event) {
-    if (event.type == EventType::ok) first_answer_ = std::min(first_answer_, event.time.count());
-  });
+RunHooks MachineTurn::attach(RunParts&) { return {.on_event = true}; }
+
+void MachineTurn::on_event(const Event& event) {
+  if (event.type == EventType::ok) first_answer_ = std::min(first_answer_, event.time.count());
 }
 
 std::optional<GeneratorPtr> MachineTurn::look(Time now, Cluster& cluster) {

@@ -26,7 +26,8 @@ class MachineTurn final : public RunObserver {
   // to go by, which lives as long as this: the run waits for no drawn fault after a script took
   // over.
   const RunPlan& attach_to(RunContext& context, const Experiment& begun);
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
   void note_in(RunRecord& record) override;
 
  private:

@@ -179,7 +179,7 @@ class VmRunner final : public Runner {
     const RunPlan plan = plan_for(request);
     const auto should_stop = [&] {
       Stop stop = cancellation.reason();
-      trial.was_cancelled = trial.was_cancelled || !stop.empty();
+      if (stop) trial.was_cancelled = true;
       return stop.why;
     };
     const live::RequestLog past = restored_past(request.past, plan, should_stop);

@@ -123,7 +123,7 @@ TEST(SimulatedRun, without_a_promise_there_is_no_verdict_on_progress) {
 TEST(SimulatedRun, an_interrupted_run_is_unknown) {
   SimulationExtras extras;
   int asked = 0;
-  extras.callbacks.should_stop = [&] { return ++asked > 200 ? "interrupted" : ""; };
+  extras.should_stop = [&] { return ++asked > 200 ? "interrupted" : ""; };
   const JudgedRun run = simulate(simulated_plan("progress_ms = 6000"), raft_kv_manifest(), extras);
   EXPECT_EQ(run.judgement.validity, Validity::unknown);
   EXPECT_EQ(run.record.interrupted, "interrupted");

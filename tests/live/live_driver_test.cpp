@@ -54,7 +54,7 @@ class LiveDriverTest : public testing::Test {
     Interpreter interpreter(std::move(generator), options, Random(1),
                             [&](const Event& event) { events.push_back(event); });
     const auto driver = make_live_driver(network, timeout, json_lines_client({}));
-    return driver->drive(interpreter, codec, injector, should_stop);
+    return driver->drive(interpreter, codec, injector, should_stop).why;
   }
   std::size_t count(EventType type) const {
     return static_cast<std::size_t>(std::count_if(
@@ -160,7 +160,7 @@ TEST_F(LiveDriverTest, leaves_nothing_in_flight_after_an_exception) {
                     options, Random(1), [](const Event&) {});
   EXPECT_THROW(driver->drive(first, codec, injector, {}), std::runtime_error);
   Interpreter second(faultrig::sleep(1ms), options, Random(1), [](const Event&) {});
-  EXPECT_EQ(driver->drive(second, codec, injector, {}), "");
+  EXPECT_EQ(driver->drive(second, codec, injector, {}).why, "");
 }
 
 TEST(LeaderHint, is_a_name_an_address_or_a_url) {

@@ -27,14 +27,13 @@ VirtualDriver::Ending VirtualDriver::perform(const Invocation& invocation, const
   return {invocation.worker, codec.reply(invocation, answer.body)};
 }
 
-std::string VirtualDriver::drive(Interpreter& interpreter, const ClientCodec& codec,
-                                 FaultInjector& injector,
-                                 const std::function<std::string()>& should_stop) {
+Stop VirtualDriver::drive(Interpreter& interpreter, const ClientCodec& codec,
+                          FaultInjector& injector, const std::function<Stop()>& should_stop) {
   std::multimap<Time, Ending> in_flight;
   while (true) {
-    if (std::string why = should_stop(); !why.empty()) {
-      interpreter.abandon(why, clock_.now);
-      return why;
+    if (Stop stop = should_stop()) {
+      interpreter.abandon(stop.why, clock_.now);
+      return stop;
     }
     while (!in_flight.empty() && in_flight.begin()->first <= clock_.now) {
       const Ending ending = in_flight.begin()->second;
@@ -42,7 +41,7 @@ std::string VirtualDriver::drive(Interpreter& interpreter, const ClientCodec& co
       interpreter.complete(ending.worker, ending.completion, clock_.now);
     }
     const Command command = interpreter.next(clock_.now);
-    if (std::holds_alternative<DoneCommand>(command)) return "";
+    if (std::holds_alternative<DoneCommand>(command)) return {};
     if (const auto* invoke = std::get_if<InvokeCommand>(&command)) {
       Duration latency{};
       Ending ending = perform(invoke->invocation, codec, injector, latency);
@@ -191,12 +190,24 @@ FakeExperiment::~FakeExperiment() {
 }
 
 RunRecord FakeExperiment::run() {
+  struct Forwarder final : RunObserver {
+    explicit Forwarder(FakeExperiment& experiment) : to(experiment) {}
+    RunHooks attach(RunParts&) override {
+      return {.on_trace = true, .on_progress = true, .on_tick = true};
+    }
+    void on_trace(const TraceEvent& event) override { to.traced.push_back(event); }
+    void on_progress(const RunProgress& progress) override { to.callbacks.progress(progress); }
+    Stop on_tick() override { return to.callbacks.should_stop(); }
+    FakeExperiment& to;
+  };
   VirtualDriver driver(clock, service);
-  RunParts parts{
-      cluster, driver, injector,     codec,
-      main,    final,  folder.get(), [this](const TraceEvent& event) { traced.push_back(event); }};
+  Forwarder forwarder(*this);
+  RunObservers observers;
+  RunParts parts{cluster, driver, injector, codec, main, final, folder.get(), observers};
   if (adjust) adjust(parts);
-  return run_experiment(plan, parts, callbacks);
+  observers.attach(forwarder, parts);
+  for (RunObserver* observer : extra_observers) observers.attach(*observer, parts);
+  return run_experiment(plan, parts);
 }
 
 std::string FakeExperiment::file(const std::string& name) const {

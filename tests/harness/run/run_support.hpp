@@ -14,7 +14,7 @@
 #include "harness/cluster.hpp"
 #include "harness/errors.hpp"
 #include "harness/run/driver.hpp"
-#include "harness/run/run.hpp"
+#include "harness/run/run_observer.hpp"
 
 namespace faultrig {
 
@@ -41,8 +41,8 @@ class VirtualDriver : public Driver {
   VirtualDriver(VirtualClock& clock, VirtualService service)
       : clock_(clock), service_(std::move(service)) {}
   Time now() override { return clock_.now; }
-  std::string drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
-                    const std::function<std::string()>& should_stop) override;
+  Stop drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
+             const std::function<Stop()>& should_stop) override;
 
  private:
   struct Ending {
@@ -153,7 +153,12 @@ struct FakeExperiment {
   RunPlan plan;
   GeneratorPtr main;
   GeneratorPtr final;
-  RunCallbacks callbacks;
+  struct Callbacks {
+    std::function<void(const RunProgress&)> progress = [](const RunProgress&) {};
+    std::function<Stop()> should_stop = [] { return Stop(); };
+  };
+  Callbacks callbacks;
+  std::vector<RunObserver*> extra_observers;
   std::vector<TraceEvent> traced;
   std::function<void(RunParts&)> adjust;  // the last word on what the run acts with; may be empty
   std::unique_ptr<RunFolder> folder;

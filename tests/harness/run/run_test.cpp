@@ -44,6 +44,7 @@ TEST(Run, greets_only_nodes_that_clients_ask) {
   };
   FakeExperiment experiment;
   GreetingDriver driver(experiment.clock, experiment.service);
+  RunObservers observers;
   RunParts parts{experiment.cluster,
                  driver,
                  experiment.injector,
@@ -51,9 +52,9 @@ TEST(Run, greets_only_nodes_that_clients_ask) {
                  experiment.main,
                  experiment.final,
                  nullptr,
-                 {}};
+                 observers};
   parts.liars = {"n2"};
-  run_experiment(experiment.plan, parts, {});
+  run_experiment(experiment.plan, parts);
   EXPECT_EQ(driver.greeted, (std::vector<std::string>{"n1", "n3", "n3", "n1"}));
 }
 
@@ -135,9 +136,14 @@ TEST(Run, a_node_that_never_gets_ready_is_named_with_its_log) {
 TEST(Run, a_node_that_does_not_say_it_is_ready_is_named_with_its_log) {
   FakeExperiment experiment;
   write_file(experiment.folder->file("nodes/n3/log.txt"), "/lib/x: run as root\n");
-  experiment.adjust = [](RunParts& parts) {
-    parts.not_ready = [] { return AwaitedNode{"n3", "did not log \"ready\""}; };
+  struct NeverReady final : RunObserver {
+    RunHooks attach(RunParts&) override { return {}; }
+    std::optional<AwaitedNode> unready_node() override {
+      return AwaitedNode{"n3", "did not log \"ready\""};
+    }
   };
+  NeverReady never_ready;
+  experiment.extra_observers = {&never_ready};
   const RunRecord record = experiment.run();
   EXPECT_EQ(record.environment_error,
             "the cluster did not become ready: n3 did not log \"ready\" within 2000 ms; the "
@@ -297,17 +303,18 @@ TEST(Run, trace_is_read_once_more_when_the_nodes_are_stopped) {
   EXPECT_NE(std::find(calls.rbegin(), last_kill, "trace"), last_kill);
 }
 
-struct Rest {
+struct Rest final : RunObserver {
   FakeExperiment experiment;
   int asked = 0;
   int rested = 0;
+  int settles_at = 0;
+  RunHooks attach(RunParts&) override { return {.settle_timeout = std::chrono::seconds(5)}; }
+  bool has_settled(Duration) override { return ++asked >= settles_at; }
+  void after_rest() override { ++rested; }
   // It has settled when it is asked the `settled`th time.
   RunRecord run(int settled) {
-    experiment.adjust = [this, settled](RunParts& parts) {
-      parts.rest = std::chrono::seconds(5);
-      parts.has_settled = [this, settled] { return ++asked >= settled; };
-      parts.at_rest = [this] { ++rested; };
-    };
+    settles_at = settled;
+    experiment.extra_observers = {this};
     return experiment.run();
   }
 };

@@ -174,7 +174,7 @@ TEST(local_cluster, client_links_can_be_cut) {
     const auto driver = make_live_driver(*rig.cluster, 300ms, json_lines_client({}));
     EchoCodec codec;
     NoFaults injector;
-    EXPECT_EQ(driver->drive(interpreter, codec, injector, {}), "");
+    EXPECT_EQ(driver->drive(interpreter, codec, injector, {}).why, "");
     EXPECT_EQ(events.size(), 60u);
     for (const Event& event : events) EXPECT_TRUE(!event.error) << *event.error;
 
@@ -184,7 +184,7 @@ TEST(local_cluster, client_links_can_be_cut) {
     rig.cluster->links().set_link("c1", "n1", cut);
     events.clear();
     interpreter.continue_with(each_thread(operation("write", 2)));
-    EXPECT_EQ(driver->drive(interpreter, codec, injector, {}), "");
+    EXPECT_EQ(driver->drive(interpreter, codec, injector, {}).why, "");
     int hung = 0;
     for (const Event& event : events) {
       if (event.node != "n1" || event.type == EventType::invoke) continue;
