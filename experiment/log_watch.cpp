@@ -11,6 +11,7 @@
 #include "checkers/strings.hpp"
 #include "harness/crash/error_lines.hpp"
 #include "harness/cut_line.hpp"
+#include "harness/errors.hpp"
 #include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
 #include "nemesis/waits.hpp"
@@ -85,6 +86,7 @@ LogWatch::LogWatch(const TargetManifest& manifest)
 }
 
 void LogWatch::serve_triggers(const std::vector<std::string>& triggers) {
+  assert_that(driver_ == nullptr, "triggers are set before the log watch is attached");
   for (const std::string& name : triggers) {
     interval_ = std::chrono::milliseconds(5);
     if (name.starts_with(log_trigger_prefix)) {
@@ -97,6 +99,7 @@ RunHooks LogWatch::attach(RunParts& parts) {
   driver_ = &parts.driver;
   checks_readiness_ = ready_ || awaits_bootstrap_;
   if (!checks_readiness_ && !leader_ && !position_ && !line_ && events_.empty()) return {};
+  assert_that(parts.folder != nullptr, "logs are read from a run folder");
   for (const NodeName& node : parts.cluster.nodes()) {
     logs_[node].file = parts.folder->node(node) / "log.txt";
   }

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/errors.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/run_observer.hpp"
@@ -56,7 +57,10 @@ class LogWatch final : public RunObserver {
   void on_unread(Unread listener) { unread_ = std::move(listener); }
   // `listener` hears of every line that a node logs. Call it before `attach`.
   using Line = std::function<void(const NodeName& node, const std::string& line)>;
-  void on_line(Line listener) { line_ = std::move(listener); }
+  void on_line(Line listener) {
+    assert_that(driver_ == nullptr, "the listener is set before the log watch is attached");
+    line_ = std::move(listener);
+  }
   // Whether a log has ever grown faster than it was read.
   bool has_fallen_behind() const { return has_fallen_behind_; }
 

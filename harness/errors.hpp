@@ -42,6 +42,12 @@ struct EnvironmentError : std::runtime_error {
   std::string hint;    // what to do; may be empty
 };
 
+// Asserts an invariant of faultrig itself, in every build. It throws std::logic_error rather than
+// aborting, so that faults can still be healed; faultrig then exits with 255.
+inline void assert_that(bool holds, const char* invariant) {
+  if (!holds) throw std::logic_error(std::string("assertion failed: ") + invariant);
+}
+
 // The known word nearest to `word` by edit distance; empty when none is near enough to be meant.
 std::string nearest_word(const std::string& word, const std::vector<std::string>& known);
 // A hint for an unknown word: "did you mean `x`?", else `otherwise`, else what is known.

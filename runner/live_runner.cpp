@@ -187,6 +187,7 @@ class LiveRunner final : public InProcessRunner {
   RunRecord drive(const Experiment& experiment, const RunPlan& plan, Workload& workload,
                   const RunFolder& folder, const Cancellation& cancellation, LongRun* long_run,
                   const LiveTap& tap) {
+    assert_that(tap.clients != nullptr, "a live run has the shared state of its clients");
     const auto start = is_first_run_ ? program_start : std::chrono::steady_clock::now();
     is_first_run_ = false;
     std::optional<MachineTurn> turn;

@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "harness/errors.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "live/stepped/lingering.hpp"
 #include "runner/bundled.hpp"
@@ -30,6 +31,7 @@ class SimulationRunner final : public InProcessRunner {
  public:
   SimulationRunner(Experiment experiment, OutputOptions output)
       : InProcessRunner(std::move(experiment), std::move(output)) {
+    assert_that(experiment_.simulation.has_value(), "a simulated experiment has a simulation");
     experiment_.simulation->plan.check_threads = 1;  // other runs have the other cores
   }
 

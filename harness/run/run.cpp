@@ -11,6 +11,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "harness/errors.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -132,6 +133,7 @@ class RunInProgress {
   // --- the phases that clients take part in ---
 
   void main_phase() {
+    assert_that(record_.ready && !interpreter_, "the main phase runs once, on a ready cluster");
     watch_.begin_phase(RunPhase::main, now() + plan_.duration);
     InterpreterOptions options{plan_.clients, parts_.cluster.nodes(),
                                true,          plan_.workload_script.empty(),
@@ -255,6 +257,8 @@ class RunInProgress {
   // Liveness without a minority: a majority drawn by the seed is made whole, the others are cut off
   // as they are, and some client must be served in time.
   void prove_progress() {
+    assert_that(record_.main_ended && !record_.healed,
+                "progress is checked between the main phase and healing");
     if (probe() == nullptr) {
       record_.plan.progress = {};  // asked for, and nothing is there to ask with
       record_.warnings.emplace_back("progress was not measured: the workload only writes");
@@ -455,6 +459,7 @@ class RunInProgress {
   }
 
   void final_phase() {
+    assert_that(record_.main_ended && interpreter_, "the final reads follow the main phase");
     if (parts_.final == nullptr) return;
     if (!parts_.resumes_after_final_reads) await_updates();
     final_reads();
@@ -555,6 +560,11 @@ class RunInProgress {
     return nodes;
   }
 
+  Time recovery_deadline() const {
+    assert_that(record_.recovery && record_.connected, "recovery is awaited on a healed network");
+    return *record_.connected + record_.recovery->timeout;
+  }
+
   std::int64_t completed() const { return history_->ok() + history_->fail() + history_->info(); }
 
   // Whether the cluster has served before, and nothing but its own state keeps it from serving now.
@@ -572,7 +582,7 @@ class RunInProgress {
 
   // Asks every node in turn until one serves a request or the recovery timeout has passed.
   void await_service() {
-    const Time deadline = *record_.connected + record_.recovery->timeout;
+    const Time deadline = recovery_deadline();
     watch_.begin_phase(RunPhase::recovery, deadline);
     interpreter_->ask_in_turn(nodes_with_clients());
     bool is_asking = true;  // a script may have nothing left to send
@@ -622,7 +632,7 @@ class RunInProgress {
   // Sends requests to the suspects until there are none. Returns those that remain once the
   // recovery timeout has passed.
   std::vector<NodeName> ask_until_none(const std::function<std::vector<NodeName>()>& suspects) {
-    const Time deadline = *record_.connected + record_.recovery->timeout;
+    const Time deadline = recovery_deadline();
     bool is_asking = true;
     for (bool is_last = false; !is_last && is_asking && !suspects().empty();) {
       watch_.begin_phase(RunPhase::recovery, deadline);
@@ -829,6 +839,8 @@ class RunInProgress {
 
 RunRecord run_experiment(const RunPlan& plan, RunParts parts) {
   if (!plan.seed) throw std::logic_error("run_experiment: the plan's seed is not fixed");
+  assert_that(parts.supervisor == nullptr || parts.supervisor == &parts.cluster,
+              "a supervised run reaches its nodes through the supervisor");
   return RunInProgress(plan, std::move(parts)).carry_out();
 }
 

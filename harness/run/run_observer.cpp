@@ -7,6 +7,8 @@
 namespace faultrig {
 
 void RunObservers::attach(RunObserver& observer, RunParts& parts) {
+  assert_that(&parts.observers == this, "an observer is attached to the parts of its own run");
+  assert_that(std::ranges::count(all_, &observer) == 0, "an observer is attached once");
   const RunHooks hooks = observer.attach(parts);
   all_.push_back(&observer);
   if (hooks.on_event) on_event_.push_back(&observer);

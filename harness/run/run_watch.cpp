@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/errors.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/run/readiness.hpp"
 #include "harness/run/supervisor.hpp"
@@ -142,6 +143,7 @@ void RunWatch::look_at_trace() {
 
 [[gnu::noinline]] void RunWatch::poll_clocks() {
   const std::vector<FaultRecord>& records = parts_.injector.records();
+  assert_that(seen_records_ <= records.size(), "fault records are never removed");
   for (; seen_records_ < records.size(); ++seen_records_) {
     if (strikes_clocks(records[seen_records_])) of_clocks_.push_back(seen_records_);
   }
