@@ -1,6 +1,6 @@
-// The port that drives an interpreter: real sockets and a real clock (live), or virtual
-// time (harness/sim). It carries client operations, performs nemesis operations through the fault
-// injector, and gives completions back.
+// A driver executes the commands of an Interpreter, either with real sockets and a real clock
+// (live/) or in virtual time (harness/sim). It sends client operations to the nodes, passes nemesis
+// operations to the fault injector, and reports their completions.
 #pragma once
 
 #include <functional>
@@ -17,18 +17,18 @@ namespace faultrig {
 class Driver {
  public:
   virtual ~Driver() = default;
-  // Time since the driver was made.
+  // Returns the time since the driver was created. This is the run's clock.
   virtual Time now() = 0;
-  // Before the first operation: has clients that start slowly answer a request of type `hello`,
-  // which nobody serves. Client i asks node i modulo their number.
+  // Warms up clients that start slowly, before the first operation. Each gets a `hello` request,
+  // whose result is awaited and ignored. Client i uses `nodes[i % nodes.size()]`.
   virtual void greet(int clients, const std::vector<std::string>& nodes) {
     static_cast<void>(clients), static_cast<void>(nodes);
   }
-  // Whether it tells the interpreter which leader an error reply names.
+  // Returns whether the driver tells the interpreter which leader an error response names.
   virtual bool reports_leader_hints() const { return false; }
-  // Runs the interpreter until it is done. Returns early when `should_stop` (asked at least every
-  // 100 ms and after every event) says why: operations in flight are then abandoned. Returns that
-  // reason, or none if the interpreter finished.
+  // Runs the interpreter until it is done, and returns an empty Stop. Calls `should_stop` after
+  // every event and at least every 100 ms. If that returns a reason, abandons the operations in
+  // flight and returns the reason.
   virtual Stop drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
                      const std::function<Stop()>& should_stop) = 0;
 };

@@ -1,4 +1,4 @@
-// Marks the final reads of a run, and records when they came and how long the nodes had been quiet.
+// Recognizes the final reads of a run, and records when they began.
 #pragma once
 
 #include <map>
@@ -12,14 +12,14 @@
 
 namespace faultrig {
 
-// When the reads came that count as the last word of the nodes, and how long the nodes had been
-// saying the same by then: taken from what clients ask and are told after healing.
+// Watches the operations after healing, and records when the final reads began and for how long the
+// nodes' responses had been unchanged by then.
 //
-// Cost: the last answer of each node to each read is kept, and compared with the next one.
-
+// Cost: each node's last response to each read is kept and compared with the next one.
 class LastWord {
  public:
   void see(const Event& event);
+  // Returns nothing until a final read has been seen.
   const std::optional<FinalReadsRecord>& record() const { return record_; }
 
  private:
@@ -27,19 +27,19 @@ class LastWord {
 
   std::map<ProcessId, Question> asked_;
   std::map<Question, Value> answers_;
-  std::optional<Time> news_;  // when a node said something new
+  std::optional<Time> news_;  // when a node's response last changed
   std::optional<FinalReadsRecord> record_;
 };
 
-// The mark of a read by which its node has the last word: its input is "final", or has a field of
-// that name. Such a read counts as what the node says for good.
-
+// Returns whether a read's input marks it as final: it is "final", or has a field of that name. The
+// result of such a read counts as the final state of its node.
 inline bool has_final_mark(const Value& input) {
   return (input.is_string() && input.as_string() == "final") ||
          (input.is_map() && input.find("final") != nullptr);
 }
 
-// The same read as anybody makes it at any time: nil, or what else a single field says.
+// Returns the input of the equivalent ordinary read. "final" becomes nil, and a map loses that
+// field. A map with one field left becomes the value of that field.
 inline Value without_final_mark(const Value& input) {
   if (!has_final_mark(input) || !input.is_map()) return has_final_mark(input) ? Value() : input;
   Value::Map rest;

@@ -1,12 +1,15 @@
-// The one scheduler of a run, as a state machine: it asks the generator, hands out invocations,
-// takes completions, and writes every event. It has no clock and does no I/O; a driver (live or
-// simulated) owns both.
+// The scheduler of a run, as a state machine. It takes operations from the generator, assigns them
+// to workers, accepts their completions, and emits the events of the history. It has no clock and
+// does no I/O; a live or simulated Driver provides both.
 //
-// Rules (Jepsen's interpreter, restated): completions are given in before new invocations are asked
-// for, so that nothing looks concurrent that was not; a worker whose operation ended in info goes
-// on under a new process id (old id + number of client workers) with a fresh client; worker w
-// speaks to node w modulo the number of nodes, unless all are told to ask others; an operation
-// offered for later waits until its time or until an event makes the generator change its mind.
+// It follows the rules of Jepsen's interpreter:
+// - Completions are processed before new invocations, so that sequential operations never look
+//   concurrent.
+// - A worker whose operation ended in info continues with a new client and a new process ID, which
+//   is the old one plus the number of client workers.
+// - Worker w sends its requests to node w modulo the number of nodes, unless it is redirected.
+// - An operation that is scheduled for later waits until its time, or until an event makes the
+//   generator offer another one.
 #pragma once
 
 #include <algorithm>
@@ -26,17 +29,17 @@
 
 namespace faultrig {
 
-// Measures how much of its request rate the harness itself lost: the time in which a request was
-// due and a client was free, but the driver did not come back to send it. Time in which all clients
-// wait for a slow system does not count. A delay shorter than the mean gap between requests costs
-// no request, so only the excess counts. Cost: a subtraction for each turn of the driver.
-
+// Measures how far the harness itself fell behind its request rate: the time in which a request was
+// due and a client was free, but the driver did not send it. Time in which all clients wait for a
+// slow system does not count. A delay shorter than the mean gap between requests costs no request,
+// so only the excess counts. Cost: a subtraction for each turn of the driver's loop.
 class SendDelay {
  public:
   explicit SendDelay(Duration mean_gap) : mean_gap_(mean_gap) {}
 
-  // The driver should come back at that time.
+  // Sets the time at which the driver should next call the interpreter.
   void expect_turn(Time due) { due_ = due; }
+  // Records that the driver has called the interpreter.
   void note_turn(Time now) {
     if (due_) total_ += std::max(now - *due_ - mean_gap_, Duration{});
     due_.reset();
@@ -53,23 +56,22 @@ struct InterpreterOptions {
   int workers = 1;                 // client workers, at least 1
   std::vector<std::string> nodes;  // at least 1
   bool has_nemesis = true;
-  // A client whose node refuses it rests: thousands of refusals a second say no more than ten, and
-  // all are kept and checked. The first rest is some 2 ms long, each further one in a row twice
-  // that, up to some 100 ms: what is soon over is seen soon. Chance keeps clients out of step.
+  // Whether a client backs off when its node refuses it. Thousands of refusals a second show no
+  // more than ten, yet all are stored and checked. The backoff starts at about 2 ms, so that the
+  // end of a short outage is seen soon, and doubles up to about 100 ms, with random jitter.
   bool refused_rest = false;
-  // Holds the generator to its contract.
+  // Whether the generator's offers are validated with `check_offer`.
   bool checks_offers = false;
-  // Clients may leave a node that refuses them (leader_routing.hpp). Takes effect with tell().
+  // Whether clients may leave a node that refuses them (leader_routing.hpp). Requires `tell`.
   bool follows_leader = false;
 };
 
-// Run this now. `fresh_client`: the process is new, drop the old connection first.
+// Tells the driver to start this operation now.
 struct InvokeCommand {
   Invocation invocation;
-  bool fresh_client = false;
+  bool fresh_client = false;  // the process is new, so the old connection must be closed first
 };
-// Nothing to start before `until`, or before a completion comes in; `until` empty: only
-// completions.
+// Tells the driver to wait for a completion, but no longer than `until` if that is set.
 struct WaitCommand {
   std::optional<Time> until;
 };
@@ -79,47 +81,50 @@ using Command = std::variant<InvokeCommand, WaitCommand, DoneCommand>;
 
 class Interpreter {
  public:
-  // Client events go to `on_event` with dense indices and times that never decrease; nemesis
-  // operations are not part of the history (their records are the fault injector's).
+  // Receives the clients' events, with consecutive indices and times that never decrease. Nemesis
+  // operations are not part of the history; the fault injector records them.
   using EventSink = std::function<void(const Event&)>;
   Interpreter(GeneratorPtr generator, InterpreterOptions options, Random random,
               EventSink on_event);
-  Interpreter(const Interpreter&) = delete;  // what generators see refers to it
+  Interpreter(const Interpreter&) = delete;  // the generator's context points into it
   Interpreter& operator=(const Interpreter&) = delete;
 
-  // The next thing to do. An InvokeCommand counts as started: its invocation event is written.
-  // Throws std::logic_error when the generator waits for what can never come.
+  // Returns what the driver should do next. For an InvokeCommand, the invocation has already been
+  // emitted. Throws std::logic_error if the generator waits for something that cannot happen.
   Command next(Time now);
-  // Throws std::logic_error when the worker has nothing in flight (a driver's bug).
-  // `leader` is the node that an error reply named as the leader, if it named one.
+  // Completes the worker's operation. `leader` is the node that an error response named as the
+  // leader, if any. Throws std::logic_error if the worker has no operation in flight.
   void complete(WorkerId worker, const Completion& completion, Time now,
                 const std::string& leader = "");
-  // What the worker has in flight went to that node instead of its own, and its completion will
-  // say so. A name that is no node's changes nothing.
+  // Records that the worker's current operation went to `node` instead, so that its completion
+  // names that node. An unknown name is ignored.
   void redirect(WorkerId worker, const std::string& node);
-  // Ends what is in flight as info ("cut off: ..."), and the generator, for a run that is
-  // interrupted.
+  // Completes all operations in flight as info ("cut off: ...") and ends the generator. This is for
+  // a run that is interrupted.
   void abandon(std::string_view why, Time now);
-  // Goes on with another generator after Done (or abandon): the phases of a run share one history
-  // and one set of processes. Throws std::logic_error when something is in flight.
+  // Continues with another generator after DoneCommand or `abandon`, so that the phases of a run
+  // share one history and one set of processes. Throws std::logic_error if an operation is in
+  // flight.
   void continue_with(GeneratorPtr generator);
 
-  // What generators are told from now on. Where `facts` has a service, the interpreter notes in it
-  // what succeeds: updates by `codec`, which must outlive this, or anything where there are none.
+  // Sets the facts about the run that generators see from now on. If `facts.service` is set,
+  // successful updates are recorded in it, or all successes if there are no updates. `codec`
+  // identifies the updates, and must outlive the interpreter.
   void tell(RunFacts facts, const ClientCodec& codec);
-  // Null unless tell() was given one.
+  // Returns the record of successes so far, or null if `tell` was not given one.
   ServiceSoFar* service() { return facts_ && facts_->service ? &*facts_->service : nullptr; }
-  // Sets RunFacts::is_checking_setup. Requires tell().
+  // Holds back or releases random faults, by setting RunFacts::is_checking_setup. Requires `tell`.
   void hold_faults(bool is_checking_setup);
-  // From now on every worker asks each of these nodes in turn; none: its own, as in the beginning.
+  // Makes every worker send its requests to these nodes, round-robin. An empty list returns the
+  // workers to their own nodes.
   void ask_in_turn(std::vector<std::string> nodes);
 
-  // Nodes that clients know to be gone: who would ask one of them asks the next that is there.
+  // Sets the nodes that clients must avoid. A client of such a node uses the next available one.
   void leave_out(const std::set<std::string>& nodes);
 
   // Changes how clients follow the leader, if they do. They start by following hints.
   void route(Routing mode);
-  // How far the driver has fallen behind the request rate of the facts, if they have one.
+  // Returns how far the driver has fallen behind the request rate; 0 if the facts have no rate.
   Duration delay() const { return delay_ ? delay_->total() : Duration{}; }
 
   // Whether the latest completion named another node as the leader.
@@ -133,70 +138,72 @@ class Interpreter {
     ProcessId process = 0;
     bool fresh = true;
     std::optional<Invocation> in_flight;
-    std::size_t turn = 0;  // the place of the node that it asks next, where all take turns
+    std::size_t turn = 0;  // the index in `turns_` of its next node
     int refusals = 0;      // in a row
-    Time rests_until{};    // not free before
+    Time rests_until{};    // the end of its backoff
     bool is_away = false;  // its last operation went to a leader in place of its own node
   };
   Worker& worker(WorkerId id);
   void rest_if_refused(Worker& worker, const Completion& completion, Time now);
-  // When the next of those that rest is free again.
+  // Returns the earliest time at which a backoff ends.
   std::optional<Time> next_to_wake(Time now) const;
   Command wait_until(std::optional<Time> time, Time now) const;
-  // Holds until the next call.
+  // The result is valid until the next call.
   const GeneratorContext& context(Time now);
-  // Spares context() the search for who is free.
+  // Updates `free_`, so that `context` need not recompute it.
   void note_free(WorkerId id, bool is_free);
   Command start(OfferedOperation&& offered, Time now);
   void replace_process(WorkerId id);
-  // Whom it asks, which takes a new connection where it is another one than before.
+  // Returns the node for the worker's next request. A change of node needs a new connection.
   std::string node_of(WorkerId id);
   std::string routed_node_of(WorkerId id);
   const std::string& own_node_of(WorkerId id) const;
   void note_service(const Event& event);
-  // Writes the event of a client, and tells the generator of any.
+  // Passes an event to the generator, and to `on_event_` if it is a client's.
   void publish(Invocation invocation, EventType type, const Value& value,
                const std::optional<std::string>& error, Time now);
 
   GeneratorPtr generator_;
-  Offer offer_;                     // its last one
-  bool is_kept_ = false;            // for later; void as soon as anything happens
-  std::optional<Time> kept_until_;  // then somebody is free who was not when it was offered
+  Offer offer_;                     // the generator's latest offer
+  bool is_kept_ = false;            // that offer waits for its time; any event discards it
+  std::optional<Time> kept_until_;  // it also expires then, when another worker becomes free
   InterpreterOptions options_;
   Random random_;
-  Random rests_;
+  Random rests_;  // the jitter of backoffs
   EventSink on_event_;
   std::optional<RunFacts> facts_;
-  const ClientCodec* codec_ = nullptr;  // tells updates from the rest
-  bool has_updates_ = false;            // one has succeeded since
+  const ClientCodec* codec_ = nullptr;  // identifies updates
+  bool has_updates_ = false;            // an update has succeeded since `tell`
   bool has_leader_hint_ = false;
-  std::vector<std::string> turns_;  // nodes that all workers ask in turn
+  std::vector<std::string> turns_;  // see `ask_in_turn`
   std::set<std::string> left_out_;
   std::optional<LeaderRouting> routing_;
   std::optional<SendDelay> delay_;
   std::vector<Worker> workers_;
   Worker nemesis_;
   std::vector<WorkerId> all_;   // the nemesis first
-  std::vector<WorkerId> free_;  // of them
-  bool knows_free_ = false;     // else these are as they were when last asked for
-  GeneratorContext situation_;  // refers to both
-  Time last_rest_{};            // nobody rests longer
+  std::vector<WorkerId> free_;  // the subset that can take an operation
+  bool knows_free_ = false;     // whether `free_` is up to date
+  GeneratorContext situation_;  // refers to `all_` and `free_`
+  Time last_rest_{};            // the latest end of any backoff
   int in_flight_ = 0;           // the nemesis included
   std::int64_t next_index_ = 0;
   Time last_time_{};
 };
 
-// Checks where strangers plug in: what holds a generator, a codec and a fault injector to their
-// contracts. What breaks one is a bug in a workload or a nemesis, not in the
-// tested system, so they throw std::logic_error, saying who did what. After Jepsen's `Validate`.
-// Cost: a few comparisons a call.
-// Implemented in contract_checks.cpp.
+// Validates that generators, codecs and fault injectors keep their contracts, like Jepsen's
+// `Validate`. A violation is a bug in a workload or a nemesis, not in the tested system, so these
+// checks throw a std::logic_error that names the culprit.
+//
+// Cost: a few comparisons for each call.
 
-// An operation is for a free worker, has an f, and is not for a time gone by; a pending generator
-// that wants to be woken names a time to come. `context` is what it was asked with.
+// Throws unless an offered operation is for a free worker, has an `f` and is not in the past. The
+// wake-up time of a pending generator must be in the future. `context` is the one that the
+// generator was given.
 void check_offer(const Offer& offer, const GeneratorContext& context);
 
-// A request is a map with a `type`; an ok has no error, and fail and info have one.
+// Wraps a codec, and checks that each request is a map with a `type`, and that a completion has an
+// error if and only if it is fail or info.
 class CheckedCodec final : public ClientCodec {
  public:
   // `codec` must outlive this.
@@ -209,8 +216,9 @@ class CheckedCodec final : public ClientCodec {
   const ClientCodec& codec_;
 };
 
-// A nemesis operation is ok, or says why not: fail when nothing was done, info when part of it may
-// be in force. Records are numbered 1, 2 ... in order; none is open after heal.
+// Wraps a fault injector, and checks its results. A nemesis operation is ok or has an error: fail
+// means that nothing was done, and info that a part of the fault may be active. Records are
+// numbered consecutively from 1, and all have ended after `heal`.
 class CheckedInjector final : public FaultInjector {
  public:
   // `injector` must outlive this.
@@ -230,7 +238,7 @@ class CheckedInjector final : public FaultInjector {
   FaultInjector& injector_;
 };
 
-// Throws std::logic_error naming `who` when the outcome and the error do not fit together.
+// Throws std::logic_error, naming `who`, if an ok has an error, or a fail or info has none.
 void check_completion(const Completion& completion, const std::string& who);
 
 }  // namespace faultrig

@@ -5,6 +5,7 @@
 
 namespace faultrig {
 
+// The name of that log.
 inline constexpr const char* teller_log = "members.txt";
 // The line that it writes once the data folder of a joining node is empty.
 inline constexpr std::string_view data_reset_line = "faultrig: the data folder was reset";

@@ -1,4 +1,10 @@
-// The messages and log lines of a run, on the run's clock.
+// The messages that nodes and clients exchanged in a run, and the nodes' trace events, for the
+// diagrams in reports.
+//
+// A simulation fills the log as it runs (harness/sim); for a live run, it is read from a packet
+// capture. It keeps only the last messages before a given time, so it stays small however long the
+// run is. Cost: about 150 bytes for each message, besides the bodies, which are shared with the
+// nodes.
 #pragma once
 
 #include <array>
@@ -18,17 +24,11 @@
 
 namespace faultrig {
 
-// What nodes and clients said to each other in a run, and what nodes traced, for whoever draws it.
-//
-// A simulation fills it while it runs (harness/sim); of a live run it is read from a capture. It
-// ends at an instant and keeps the last messages before that, so it stays small however long a run
-// is: about 150 bytes a message beside the bodies, which are shared with the nodes.
-
 struct SeenMessage {
   std::string from, to;         // a node or a client: "n1", "c7"
   Time sent{};                  // on the run's clock, as are all times here
-  std::optional<Time> arrived;  // when the receiver took it, the first time if it came twice
-  bool is_lost = false;         // neither set nor lost: it was under way when the log ended
+  std::optional<Time> arrived;  // when it was first delivered; unset if it never was
+  bool is_lost = false;  // if it is neither lost nor delivered, it was in flight when the log ended
   Message message;
 };
 
@@ -39,16 +39,19 @@ struct SeenMark {
   std::string event;  // "raft.become_leader"
   Value fields;
 };
+// The `event` that marks the end of a node's process.
 inline constexpr std::string_view life_ends = "host.end";
 
 class MessageLog {
  public:
-  using Number = std::uint64_t;  // of a message, from 1
+  using Number = std::uint64_t;  // identifies a message; counts from 1
   static constexpr std::size_t default_size = 300'000;
 
+  // Keeps the last `most` messages, and as many marks, up to the time `until`.
   explicit MessageLog(Time until, std::size_t most = default_size) : until_(until), limit_(most) {}
 
-  // 0 after the end of the log; the others take that and do nothing.
+  // Adds a message and returns its number. Returns 0 if it was sent after `until`; `arrived` and
+  // `lost` ignore that number.
   Number sent(SeenMessage message) {
     if (message.sent > until_) return 0;
     if (messages_.size() >= limit_) {
@@ -75,12 +78,12 @@ class MessageLog {
   }
 
   Time until() const { return until_; }
-  // In the order in which they were sent.
+  // Returns the messages in the order in which they were sent.
   const std::deque<SeenMessage>& messages() const { return messages_; }
   const std::deque<SeenMark>& marks() const { return marks_; }
 
-  // What a message or a trace line of that type is about, in the words of the target's violations:
-  // "term 3". May be empty.
+  // Returns what a message or a trace event is about, in the terms that the target's violations
+  // use, such as "term 3". The function may be empty.
   std::function<std::vector<std::string>(std::string_view type, const Value& body)> topics = {};
 
  private:
@@ -90,15 +93,15 @@ class MessageLog {
 
   Time until_;
   std::size_t limit_;
-  Number dropped_ = 0;  // of the earliest
+  Number dropped_ = 0;  // how many of the oldest messages were discarded
   std::deque<SeenMessage> messages_;
   std::deque<SeenMark> marks_;
 };
 
-// What the nodes of a run wrote, line by line and on the run's own clock; and who led them.
+// The lines that the nodes of a run logged, and the changes of leader, on the run's clock.
 //
-// `log-times.jsonl` in the run folder says how long each log was at which time; a line has the time
-// at which its end was first seen, so it is up to a tenth of a second late.
+// `log-times.jsonl` in the run folder records the size of each log over time. A line gets the time
+// at which its end was first seen, which is up to a tenth of a second late.
 
 inline constexpr std::string_view log_times_file = "log-times.jsonl";
 inline constexpr std::array<const char*, 2> node_log_names = {"log.txt", "trace.jsonl"};
@@ -109,17 +112,17 @@ struct LogLine {
   std::string text;
 };
 
-// A node said that it leads from now on; the others may not know yet.
+// A node's announcement that it has become the leader. The others may not know that yet.
 struct LeaderChange {
   Time at{};
   NodeName node;
-  std::int64_t term = 0;  // 0 where it named none
+  std::int64_t term = 0;  // 0 if it named none
 };
 
 struct NodeLogs {
   std::vector<LogLine> lines;         // in order of time
-  std::string left_out;               // what had no room, in a sentence; empty when all is there
-  std::vector<LeaderChange> leaders;  // where the target tells who leads
+  std::string left_out;               // a sentence about the omitted lines; empty if there are none
+  std::vector<LeaderChange> leaders;  // empty unless the target reports its leaders
 };
 
 }  // namespace faultrig

@@ -14,20 +14,20 @@
 
 namespace faultrig {
 
-// The requests and responses before the first fault was injected: the measure of what a system does
-// when nothing is broken.
+// Counts the requests that were served before the first fault, as a baseline for the healthy
+// system.
 //
-// Cost: a comparison an event, and none that counts once faults have begun.
-
+// Cost: a comparison for each event, and nearly nothing once faults have begun.
 class CalmBefore {
  public:
   void see(const Event& event, const ClientCodec& codec);
-  // Whether most requests were refused or too late even then. A client that is not served later
-  // either has shown nothing of the system: the network is too slow for it, or for the clients'
-  // time limit.
+  // Returns whether at least half of the requests were refused or timed out even without faults.
+  // Later failures then prove nothing: the network is too slow for the system, or for the clients'
+  // timeout.
   bool served_few() const { return unserved_ > 0 && unserved_ >= served_; }
+  // Returns the warning that explains why progress is not checked in that case.
   static std::string why_unjudged(std::chrono::milliseconds timeout);
-  // The first question that changes nothing, asked again and again; nullptr where there was none.
+  // Returns a generator that repeats the first read-only request, or null if there was none.
   GeneratorPtr question() const;
 
  private:
@@ -36,15 +36,15 @@ class CalmBefore {
   std::int64_t unserved_ = 0;
 };
 
-// Watches the requests of the progress check. A built-in workload asks something that must succeed.
-// A Lua script asks whatever it likes: it may stop asking, or read a key that does not exist, and
-// neither is the system's fault. Cost: a few comparisons for each event of that phase.
-
+// Watches the requests of the progress check. A built-in workload sends requests that must succeed.
+// A Lua script may instead stop sending, or read a key that does not exist, and neither is the
+// system's fault. Cost: a few comparisons for each event of that phase.
 class ProgressProbe {
  public:
+  // `core` is the majority that has been healed.
   ProgressProbe(const RunPlan& plan, std::vector<NodeName> core, Time now);
 
-  // An attempt counts only answers that arrive within `limit`.
+  // Starts an attempt, in which only responses that arrive within `limit` count.
   void begin_attempt(Time now, Duration limit);
   void see(const Event& event);
   // Whether an operation of this attempt succeeded in time.

@@ -16,19 +16,21 @@
 
 namespace faultrig {
 
-// How a node ended, or its state. Empty when it runs.
+// Returns how the node exited, or its state, if it is not running. Returns "" if it is.
 std::string why_down(Cluster& cluster, const NodeName& node);
-// Adds a warning for each node that does not run though every fault was undone. True when some
-// node runs.
+// Adds a warning for each node that is not running although all faults were healed. Returns whether
+// at least one node is running.
 bool warn_of_missing_nodes(Cluster& cluster, std::vector<std::string>& warnings);
 
-// Whether a node still runs the setup command of its manifest, by its log. That has a time limit of
-// its own (live/runner), after which the node ends.
+// The lines in a node's log that enclose the manifest's setup command.
 inline constexpr const char* begins_setup = "faultrig: setting up";
 inline constexpr const char* ends_setup = "faultrig: set up";
+// Returns whether the logs show that some node is still running its setup command. That command has
+// its own timeout, after which the node exits.
 bool is_setting_up(const Cluster& cluster, const RunFolder* folder);
 
-// A target that does not get ready, with what the node wrote last that kept it from that.
+// The error for a cluster that did not become ready. It names the responsible node and has the last
+// lines of its log.
 struct UnreadyTarget : EnvironmentError {
   UnreadyTarget(NodeName who, EndCause how, std::string why, const std::string& hint,
                 std::optional<LastLines> written)
@@ -37,29 +39,31 @@ struct UnreadyTarget : EnvironmentError {
         cause(how),
         last_lines(std::move(written)) {}
   NodeName node;
-  EndCause cause;  // where the node has ended
+  EndCause cause;  // why the node exited, if it did
   std::optional<LastLines> last_lines;
 };
 
-// Throws UnreadyTarget when a node has ended, before anybody struck it. `folder` holds the logs and
-// may be null.
+// Throws UnreadyTarget if a node has exited during startup. `folder` holds the logs and may be
+// null.
 void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder);
 
-// Throws UnreadyTarget: everybody could be reached, but one node was not ready.
+// Throws UnreadyTarget for a node that was reachable, but did not report that it was ready.
 [[noreturn]] void refuse_silent_node(const AwaitedNode& awaited, std::chrono::milliseconds timeout,
                                      const RunFolder* folder);
 
-// Throws UnreadyTarget: somebody could not be reached for as long as `timeout`.
+// Throws UnreadyTarget for a node that could not be reached within `timeout`.
 [[noreturn]] void refuse_unready(Cluster& cluster, const Connectivity& measured,
                                  std::chrono::milliseconds timeout, const RunFolder* folder);
 
-// Waits until everybody can be reached and is ready; false when the run is to stop, as `wait` is
-// then. Throws UnreadyTarget.
+// Waits until all nodes are reachable and ready. `wait` sleeps between probes. If it returns false
+// because the run was interrupted, so does this. Throws UnreadyTarget if a node exits or the time
+// runs out.
 bool await_ready(const RunPlan& plan, const RunParts& parts, const std::function<Time()>& now,
                  const std::function<bool(Duration)>& wait);
 
-// Between two probes, since one may find out at once who refuses; and how long one may take.
+// The pause between connectivity probes, which return at once if connections are refused.
 inline constexpr Duration between_probes = std::chrono::milliseconds(50);
+// Returns the timeout for one probe: the time until `deadline`, but between 200 ms and 1 s.
 std::chrono::milliseconds probe_patience(Time deadline, Time now);
 
 }  // namespace faultrig

@@ -10,14 +10,15 @@
 
 namespace faultrig {
 
-// Finds nodes that have stopped responding. A deadlocked follower keeps its port open while the
-// others serve the clients, so only its timeouts give it away. A node that has lost its cluster
-// still responds, but only with refusals.
+// Tracks when each node last served a request, refused one or let one time out. A deadlocked
+// follower keeps its port open while the others serve the clients, so only its timeouts give it
+// away. A node that has lost its cluster still responds, but only with refusals.
 //
 // Cost: a lookup for each completed operation.
-
 class Responsiveness {
  public:
+  // Records a client's event. `names_leader` says that the response named another node as the
+  // leader.
   void see(const Event& event, bool names_leader = false, bool is_before_faults = false);
   // The nodes that responded before `since`, and at which requests have only timed out from then
   // on. In some systems only the leader responds. So there are none unless two others still
@@ -40,11 +41,10 @@ class Responsiveness {
   std::map<NodeName, LastOutcomes> nodes_;
 };
 
-// Takes the stacks of the nodes' threads at the end of a run in which the system was stuck.
-
-// Does nothing unless a check of recovery has failed or an observer names a stuck node. Otherwise
-// it kills every running node, the stuck ones first, since the cause may be in any of them. The
-// dumps are stored as nodes/NAME/threads.txt, and their summaries in the record.
+// Takes the stack traces of the nodes' threads at the end of a live run, if a check of recovery has
+// failed or an observer names a stuck node. This kills every running node, the stuck ones first,
+// since the cause may be in any of them. The dumps are stored as nodes/NAME/threads.txt, and their
+// summaries in the record.
 void take_stacks_if_stuck(RunParts& parts, RunRecord& record);
 
 }  // namespace faultrig

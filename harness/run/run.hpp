@@ -1,11 +1,17 @@
-// One experiment from set-up to tear-down, on whatever driver and cluster it is given:
-// start the nodes and wait until they are ready -> main phase with faults -> (where the plan wants
-// it) heal a majority only, cut off the rest, and wait for progress -> heal -> measure connectivity
-// -> (where the plan wants it) wait until the nodes agree -> final reads, the first success of
-// which is the recovery time -> (if there was none) wait for one, and read again -> stop.
+// Runs one test from setup to teardown, on any driver and cluster:
 //
-// Healing happens on every way out: the end, an interruption, an error. An EnvironmentError in the
-// middle ends the run but not the record: it is noted, and what history exists is kept and checked.
+// 1. Start the nodes and wait until they are ready.
+// 2. Run the main phase: client load and faults.
+// 3. If the plan checks progress, heal a majority, isolate the other nodes and wait for a success.
+// 4. Heal all faults and measure connectivity.
+// 5. If the plan checks convergence, wait until the nodes agree.
+// 6. Make the final reads. Their first success gives the recovery time.
+// 7. If none succeeded, wait until the system serves a request, and read again.
+// 8. Let the nodes rest if an observer asks for that (run_observer.hpp), and stop them.
+//
+// Faults are healed however the run ends, also after an interruption or an error. An
+// EnvironmentError ends the run early, but is only recorded, so the history so far is still
+// checked.
 #pragma once
 
 #include <functional>
@@ -27,45 +33,49 @@ class RunObservers;
 class SetupCheck;
 class Supervisor;
 
-// A node that the run waits for, and what it lacks: "n2", "did not log \"ready\"".
+// A node that is not ready yet.
 struct AwaitedNode {
   NodeName node;
-  std::string what;
-  std::string last_failure = {};  // of the command that was to say so, with its output
+  std::string what;               // what is missing: "did not log \"ready\""
+  std::string last_failure = {};  // the last error and output of its readiness or bootstrap command
 };
 
-// What the run acts with; all borrowed for the duration of the call.
+// The components and settings of a run. Everything that they refer to must outlive the run.
 struct RunParts {
   Cluster& cluster;
   Driver& driver;
   FaultInjector& injector;
   const ClientCodec& codec;
-  GeneratorPtr main;   // clients and nemesis, unbounded or bounded; the run adds the time limit
-  GeneratorPtr final;  // clients, after healing; may be nullptr
-  const RunFolder* folder;  // nullptr: nothing is stored, as when thousands of runs are simulated
+  GeneratorPtr main;   // the clients' and the nemesis's operations; the run adds the time limit
+  GeneratorPtr final;  // the final reads, after healing; may be null
+  const RunFolder* folder;  // null if nothing is stored, as when thousands of runs are simulated
   const RunObservers& observers;
-  // Clients, while some nodes are cut off, for the proof of progress; nullptr: `final`.
+  // The requests of the progress check, while a minority is isolated. If null, `final` is used.
   GeneratorPtr probe = nullptr;
-  std::set<NodeName> liars = {};  // whom no client asks
-  DrawLog* chance = nullptr;      // told of what clients draw; may be nullptr
-  // Takes the lines of history.jsonl, without their ends, in place of that file; may be empty.
-  // Throws EnvironmentError.
+  // Nodes that get no client requests: Byzantine nodes, and an application's backing services.
+  std::set<NodeName> liars = {};
+  DrawLog* chance = nullptr;  // sees the generators' random draws and may replace them; may be null
+  // If set, receives each line of the history, without its newline, and the run does not write
+  // history.jsonl itself. May throw EnvironmentError.
   std::function<void(const std::string&)> store_history = {};
   // The same object as `cluster`, or nullptr. Without it no node is restarted, and the run does not
   // wait for a recovery.
   Supervisor* supervisor = nullptr;
   bool is_simulated = false;
   bool follows_leader = false;  // clients may leave a node that refuses them (leader_routing.hpp)
-  SetupCheck* setup = nullptr;  // nullptr if the setup is not the user's to get wrong
+  SetupCheck* setup = nullptr;  // null unless the user has written the setup
   Duration final_wait{};        // how much longer `final` may take once the system serves
   // Continues the clients' load after healing, until updates work again; may be nullptr.
   GeneratorPtr resumed_load = nullptr;
-  // For a replicated store, in which an update may repair what the final reads look for.
+  // Delays that load until after the final reads, because in a replicated store an update may
+  // repair the divergence that they look for.
   bool resumes_after_final_reads = false;
   // The resumed load leaves each client on its node, since a move would break its session.
   bool has_sticky_clients = false;
 };
 
+// The steps at the top of this file. `progress` is step 3, and `recovery` is any wait for the
+// system to serve requests again.
 enum class RunPhase {
   starting,
   main,
@@ -78,7 +88,7 @@ enum class RunPhase {
 };
 std::string_view to_string(RunPhase phase);
 
-// What a progress display may show; called a few times a second and at every change of phase.
+// The current state of a run, with the number of operations that have had each outcome so far.
 struct RunProgress {
   RunPhase phase = RunPhase::starting;
   Time now{};
@@ -86,11 +96,11 @@ struct RunProgress {
   std::int64_t ok = 0;
   std::int64_t fail = 0;
   std::int64_t info = 0;
-  std::vector<std::string> faults;  // in force just now
+  std::vector<std::string> faults;  // the kinds of the active faults
 };
 
-// The caller fills in the record's version, repeat_with and target_summary. Never throws
-// EnvironmentError once the folder exists.
+// Runs the plan, which must have a seed, and returns its record. The caller fills in `version`,
+// `repeat_with` and `target_summary`. An EnvironmentError is stored in the record, not thrown.
 RunRecord run_experiment(const RunPlan& plan, RunParts parts);
 
 }  // namespace faultrig

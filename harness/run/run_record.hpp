@@ -1,5 +1,5 @@
-// Everything a finished (or broken-off) run knows about itself, beside its history: what reports
-// are made of. Plain data; stored as run.json in the run folder.
+// Everything that is known about a finished or interrupted run, apart from its history. Reports are
+// made from this plain data, which is stored as run.json in the run folder.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +22,9 @@
 
 namespace faultrig {
 
-// What a run observed while it waited for the system to recover from the healed faults: whether
-// every node started again, whether a client was served, and whether the replicas caught up.
+// What a run observed while it waited for the system to recover after healing: whether every node
+// started again, whether a client was served, and whether the replicas caught up.
 // experiment/check_recovery.hpp turns this into verdicts.
-// Implemented in recovery.cpp.
 
 struct FailurePolicy;
 struct RunPlan;
@@ -34,7 +33,7 @@ struct RunPlan;
 struct FailedStart {
   std::string node;
   int attempts = 0;
-  std::string exit;              // of the last attempt: "exit status 1"
+  std::string exit;              // how the last attempt ended: "exit status 1"
   std::vector<std::string> log;  // its last lines
   std::string cause = {};        // see cause_of_exit; may be empty
 };
@@ -51,7 +50,7 @@ struct PendingChange {
 
 struct RecoveryRecord {
   Duration timeout{};
-  bool needs_operator = false;  // the manifest says so
+  bool needs_operator = false;  // the manifest says that recovery may need manual steps
   // These three are filled in only after the whole timeout has passed.
   std::vector<FailedStart> failed_starts = {};
   std::vector<std::string> not_listening = {};  // nodes that run and refuse connections
@@ -68,11 +67,12 @@ struct RecoveryRecord {
   std::string setup_doubt = {};
   // Nodes that refused every request for the whole timeout, though all nodes had served before.
   std::vector<std::string> refusing = {};
-  // Those with a precedent have had the whole timeout, and the others the plan's `settle`.
+  // Unfinished membership changes. Those with a precedent have had the whole timeout, and the
+  // others the plan's `settle`.
   std::vector<PendingChange> pending_changes = {};
 };
 
-// The kind of failure, such as "a node does not respond". Empty if the record has none.
+// Returns the kind of failure, such as "a node does not respond", or "" if the record shows none.
 std::string recovery_failure(const RecoveryRecord& recovery);
 inline constexpr std::string_view failed_start_name = "a node cannot start";
 inline constexpr std::string_view no_updates_name = "a node serves no updates";
@@ -81,40 +81,41 @@ inline constexpr std::string_view no_updates_name = "a node serves no updates";
 // RunRecord::symptom.
 inline constexpr const char* symptom_file = "symptom.txt";
 
+// The outcome of waiting for all replicas to reach the position of the most advanced one.
 struct CatchUpRecord {
   struct Replica {
     std::string node;
-    std::optional<std::int64_t> position;  // nothing: it never reported one
+    std::optional<std::int64_t> position;  // unset if it never reported one
     Time reported{};                       // when it first had that position
-    bool has_logged_snapshot = false;      // since then, and one that covers the goal
-    bool may_be_buffered = false;          // its log has never advanced by less than the node lags
+    bool has_logged_snapshot = false;      // it has since logged a snapshot that covers the goal
+    bool may_be_buffered = false;          // its lag may only be due to buffered log output
   };
 
   Duration timeout{};
   std::optional<Time> began = {}, ended = {};  // of the wait; unset if the run never got that far
-  std::optional<Replica> furthest = {};        // when the wait began
-  std::vector<Replica> behind = {};            // when it ended
+  std::optional<Replica> furthest = {};        // the most advanced replica when the wait began
+  std::vector<Replica> behind = {};            // those that had not reached it when the wait ended
   bool missed_lines = false;                   // a node logged faster than its log was read
   std::string setup_doubt = {};  // why the setup may be to blame for those behind; usually empty
 };
 
-// `recovery.within` of the manifest. The default is a minute, or the time that the plan allows for
-// settling or for getting ready if that is longer.
+// Returns the manifest's `recovery.within`. The default is a minute, or the time that the plan
+// allows for settling or for getting ready if that is longer.
 Duration recovery_timeout(const FailurePolicy& policy, const RunPlan& plan);
 
 // Whether the event shows that a node served a request. A definite answer such as "no such key"
 // counts; a refusal or a timeout does not.
 bool shows_service(const Event& event);
 
-// Why a wait of this length says nothing about the system, or "" if it does. `cpu_wait` is the
-// longest time for which a thread was kept from a processor, and `stalled` the time for which
-// faultrig itself did not run.
+// Returns a message if the host was too overloaded for a wait of this length to count against the
+// system, and otherwise "". `cpu_wait` is the longest time that a thread waited for a processor,
+// and `stalled` the time for which faultrig itself did not run.
 std::string starvation_during(Duration length, Duration cpu_wait, Duration stalled);
 
 // The kind of reason for which a run ends early. It decides exit codes and grades.
 enum class StopCause {
   other,
-  signal,  // as Ctrl-C sends one
+  signal,  // such as SIGINT from Ctrl-C
   flood,   // the nodes sent each other more than a lab allows
 };
 
@@ -136,26 +137,28 @@ struct NodeRecord {
   std::string address;
   std::string log_file;               // relative to the run folder
   std::vector<std::string> log_tail;  // its last lines
-  std::vector<std::string> deaths;    // ends that no fault caused: "exit 1 at 3.2 s"
-  // Why it did not run when the run ended, after every fault was undone: "exit 1"; empty if it did.
+  std::vector<std::string> deaths;    // exits that no fault caused: "exit 1 at 3.2 s"
+  // Why the node was down at the end of the run, after healing: "exit 1". Empty if it was running.
   std::string down_at_end = {};
-  std::set<EndCause> end_causes = {};  // of both, where they are known
+  std::set<EndCause> end_causes = {};  // the known causes of `deaths` and `down_at_end`
   std::string version = {};  // the build that it ran at the end, if the run could upgrade nodes
-  std::vector<ThreadGroup> threads = {};  // just before it was stopped, if the system was stuck
-  std::string service = {};  // of which it is a replica; empty unless the target is an application
+  std::vector<ThreadGroup> threads = {};  // its stack traces at the end, if the system was stuck
+  std::string service = {};  // the service that it belongs to; empty except in an application
 };
 
-void note_end(NodeRecord& node, EndCause cause);  // where it is known
+// Adds `cause` to the node's `end_causes`, unless it is unknown.
+void note_end(NodeRecord& node, EndCause cause);
 
-// A promise of the target's nodes to each other that was broken, seen from outside.
+// A violation of one of the system's internal invariants, found in the nodes' state or events.
 struct BrokenInvariant {
   std::string property;  // "election-safety"
   std::string what;
   std::vector<std::string> circumstances;  // facts that tell one defect from another
   Time at{};
-  NodeName node;  // whose step showed it
-  std::uint64_t step = 0;
-  bool is_about_answer = false;  // to a client: an effect, where other violations are causes
+  NodeName node;           // the node whose step revealed it
+  std::uint64_t step = 0;  // the number of that step in a simulation
+  // it concerns a response to a client, so it is a symptom, not a cause
+  bool is_about_answer = false;
   // If two events conflict: a plain summary, and the events in order. Otherwise both are empty.
   struct LoggedEvent {
     NodeName node;
@@ -167,27 +170,27 @@ struct BrokenInvariant {
   std::string purpose = {};  // what its rule protects, in a sentence; may be empty
 };
 
-// Liveness: with only a majority healed, does the system get on?
+// The result of a liveness check: whether clients are served while only a majority is healthy.
 struct ProgressRecord {
-  std::vector<NodeName> core;  // healed
+  std::vector<NodeName> core;  // the nodes of that majority
   Time begun{};
-  std::chrono::milliseconds within{};  // the promise
-  std::optional<Time> reached;         // first success of a client
+  std::chrono::milliseconds within{};  // the time limit
+  std::optional<Time> reached;         // when a request first succeeded; unset if none did
 };
 
-// Liveness: with everything healed, do the nodes come to agree?
+// The result of a liveness check: whether the nodes agree after all faults are healed.
 struct ConvergenceRecord {
   Time begun{};
-  std::chrono::milliseconds within{};  // the promise
-  std::optional<Time> reached;
-  std::string disagreement;  // the last one seen
-  NodeName behind = {};      // who lacked something then, where the target can tell
+  std::chrono::milliseconds within{};  // the time limit
+  std::optional<Time> reached;         // when they agreed; unset if they never did
+  std::string disagreement;            // the last difference that was seen
+  NodeName behind = {};                // the node that was missing data then; empty if unknown
 };
 
-// The reads after healing by which each node has the last word.
+// The timing of the final reads, which give each node's final state after healing.
 struct FinalReadsRecord {
   Time begun{};
-  Duration unchanged{};  // so long no node had said anything new by then, as far as clients looked
+  Duration unchanged{};  // for how long clients had seen no node's response change by then
 };
 
 // How far the wall clocks of the nodes were from the true time, as measured.
@@ -196,54 +199,55 @@ struct ClockReading {
   std::map<NodeName, std::chrono::nanoseconds> offsets;
 };
 
-// What a node wrote last before the run gave up waiting for it.
+// The last lines that a node logged before the run gave up waiting for it.
 struct LastLines {
   NodeName node;
   std::string file;  // relative to the run folder
   std::vector<std::string> lines;
 };
 
-// What a simulation says about itself.
+// The fingerprint and the size of a simulated run.
 struct SimulationRecord {
-  std::string digest;  // equal digests: the same run
+  std::string digest;  // runs with equal digests are identical
   std::uint64_t steps = 0;
   std::uint64_t events = 0;
 };
 
-// What the nodes' traces gave to check.
+// How much of the nodes' traces was available for checking.
 struct TraceRecord {
   std::uint64_t lines = 0;
-  std::vector<NodeName> with_gaps;  // lines of theirs are missing
+  std::vector<NodeName> with_gaps;  // nodes whose traces have missing lines
 };
 
-// What was checked against the events that nodes logged; broken rules are broken invariants.
+// The rules that were checked against the nodes' events. Violations are in `broken_invariants`.
 struct RulesRecord {
   std::vector<std::string> names;
-  std::vector<std::string> not_judged;  // why: "no node logged `voted`"
-  // The part of these reasons that say: no node logged the events or their fields.
+  std::vector<std::string> not_judged;  // why some could not be checked: "no node logged `voted`"
+  // The entries of `not_judged` whose cause is that no node logged the event or its fields.
   std::vector<std::string> lacking_events = {};
-  std::uint64_t queries = 0;  // of SQL invariants, whose results were checked
+  std::uint64_t queries = 0;  // how many results of SQL invariants were checked
 };
 
 // What the nodes reported about their terms, votes and states; violations are broken invariants.
 struct StatusRecord {
-  std::uint64_t terms = 0, votes = 0;         // reports
+  std::uint64_t terms = 0, votes = 0;         // how many reports of each were read
   std::uint64_t states = 0;                   // reports that were compared with another one
   std::vector<std::string> not_checked = {};  // why: "no line matched `roles.term_log`"
 };
 
-// What a long run has checked and dropped while it went on.
+// The part of a long run's history that was checked and discarded during the run.
 struct DroppedRecord {
-  Time until{};  // the history is whole from here on
+  Time until{};  // the stored history is complete from this time on
   std::int64_t operations = 0;
-  std::vector<std::string> doubts;  // why not all of it is known to be valid, in clauses
+  std::vector<std::string> doubts;  // reasons why the discarded part is not known to be valid
 };
 
-// What the run itself cost, beside the experiment; measured by whoever ran it.
+// faultrig's own overhead for a run, as measured by the runner.
 struct RunCosts {
-  std::optional<Duration> first_operation;  // since the program was started
-  std::int64_t operations = 0;              // checked
-  Duration judging{};
+  // the time from the program's start to the first request
+  std::optional<Duration> first_operation;
+  std::int64_t operations = 0;  // how many were checked
+  Duration judging{};           // the time spent checking
   Duration reporting{};
 };
 
@@ -252,8 +256,8 @@ struct RunCosts {
 struct CpuUse {
   Duration elapsed{};
   Duration used{};       // by all threads together
-  Duration max_wait{};   // for a processor, of any one thread in total
-  Duration mean_wait{};  // each time that a thread was ready to run
+  Duration max_wait{};   // the longest total time that one thread waited for a processor
+  Duration mean_wait{};  // the mean wait for a processor each time a thread became runnable
 };
 
 struct RunRecord {
@@ -268,34 +272,34 @@ struct RunRecord {
   // Instants on the run's clock; empty when the phase was not reached.
   std::optional<Time> ready;  // the target accepted connections; the main phase began
   std::optional<Time> main_ended;
-  std::optional<Time> healed;     // every fault undone and links clear
-  std::optional<Time> connected;  // connectivity measured whole
+  std::optional<Time> healed;     // all faults had been undone
+  std::optional<Time> connected;  // a probe then found the network fully connected
   bool reads_at_end = true;       // the workload has final reads, by which recovery is measured
   bool has_empty_data = false;  // no node had a file in {data} at the end, as far as that is known
-  std::string discarded_file;   // then, one that a kill removed from a node's /tmp; may be empty
-  std::string
-      shared_file;  // a database that concurrent runs have used (experiment/shared_data.hpp)
+  std::string discarded_file;   // in that case, a file that a kill removed from /tmp; may be empty
+  // A database file that concurrent runs have shared (experiment/shared_data.hpp); usually empty.
+  std::string shared_file;
   std::optional<Time> recovered;  // first successful operation after healing
   std::optional<Time> ended;
 
-  // Where the plan asks for it and the run came so far.
+  // These two are set if the plan asks for the check and the run got that far.
   std::optional<ProgressRecord> progress;
   std::optional<ConvergenceRecord> convergence;
-  std::optional<FinalReadsRecord> final_reads;  // where the workload marks them
+  std::optional<FinalReadsRecord> final_reads;  // set if the workload marks its final reads
   std::vector<FaultRecord> faults;
   std::vector<CrashSite> crash_sites;
-  // When a fault of clocks begins or ends, and from time to time while one is active.
+  // Clock offsets, measured when a clock fault begins or ends, and regularly while one is active.
   std::vector<ClockReading> clocks;
   std::vector<BrokenInvariant> broken_invariants;  // in the order of discovery
   std::optional<SimulationRecord> simulation;
-  std::optional<TraceRecord> traces;           // where trace invariants were checked
-  std::optional<RulesRecord> rules;            // where there are any
-  std::optional<MessageCounts> messages;       // where somebody counted them
-  std::optional<DroppedRecord> dropped;        // where anything was
+  std::optional<TraceRecord> traces;           // set if trace invariants were checked
+  std::optional<RulesRecord> rules;            // set if there are rules
+  std::optional<MessageCounts> messages;       // set if the nodes' messages were counted
+  std::optional<DroppedRecord> dropped;        // set if a long run discarded part of its history
   std::optional<CrashList> crashes;            // absent if the nodes were never supervised
-  CrashList tracebacks;                        // of processes that kept running
+  CrashList tracebacks;                        // logged by processes that kept running
   std::optional<AssertionsRecord> assertions;  // present if a node uses an Antithesis SDK
-  ErrorLines error_lines;                      // that the nodes logged
+  ErrorLines error_lines;                      // error messages in the nodes' logs
   // The name of the finding that a live run gets if the system does not recover any further. It is
   // empty until the run has waited for a while after healing.
   std::string symptom;
@@ -303,39 +307,39 @@ struct RunRecord {
   std::optional<RecoveryRecord> recovery;
   std::optional<CatchUpRecord> catch_up;
   std::optional<StatusRecord> status;
-  std::size_t terms_checked = 0;  // for having a single leader
+  std::size_t terms_checked = 0;  // how many terms were checked for having a single leader
   std::vector<NodeRecord> nodes;
   std::vector<std::string> unasked_services;  // those that the clients were not connected to
   Connectivity connectivity;                  // the last measurement after healing
-  std::vector<std::string> hints;             // what a failure looks like, in sentences
-  // The moment and the faults that decided it, as `faultrig branch` has stored them afterwards.
+  std::vector<std::string> hints;  // advice for the user, such as which bug a failure resembles
+  // Sentences about the moment and the faults that caused the failure; added by `faultrig branch`.
   std::vector<std::string> decided_by;
   std::vector<std::string> warnings;
-  std::string interrupted;  // why the run was made to stop early; empty otherwise
+  std::string interrupted;  // why the run was interrupted; empty if it was not
   StopCause stopped_by = StopCause::other;
-  std::string saw_enough;         // why it ended its main phase itself; empty otherwise
-  std::string environment_error;  // what the machine refused; empty otherwise
-  NodeName unready;               // the node that did not get ready, where that is what it refused
-  std::optional<LastLines> last_lines;  // where that node has written anything
+  std::string saw_enough;         // why an observer ended the main phase early; empty if none did
+  std::string environment_error;  // the message of the error that ended the run; empty if none did
+  NodeName unready;               // the node that did not become ready, if that was the error
+  std::optional<LastLines> last_lines;  // the end of that node's log, if it has one
   std::optional<RunCosts> costs;
   std::optional<CpuUse> cpu;
   std::optional<Time> slowed_down;  // when fast clocks went back to normal speed
   // These two are inputs of the verdict and are not stored.
   std::set<NodeName> without_clients = {};  // nodes that clients were told never to ask
-  Duration harness_delay{};  // of the main phase, in which requests were due and not sent
+  Duration harness_delay{};  // for how long requests were overdue in the main phase; see SendDelay
 };
 
-// {"n1":3600000000000,"n2":0}, nanoseconds.
+// Returns the offsets in nanoseconds, as in {"n1":3600000000000,"n2":0}.
 Value offsets_value(const ClockReading& reading);
 
-// As one JSON object, without the plan (it has a file of its own).
+// Returns the record as one JSON object, without the plan, which has its own file.
 Value to_value(const RunRecord& record);
 Value to_value(const CrashList& list);
 Value to_value(const AssertionsRecord& assertions);
-// As far as reports need it: without the plan, faults, traces, connectivity and costs. Fields that
-// are missing or damaged stay empty.
+// Reads the parts of a stored record that reports need, which excludes the plan, faults, traces,
+// connectivity and costs. Missing or damaged fields stay empty.
 RunRecord run_record_from(const Value& stored);
-// What stopped the run whose record was stored as this, by whatever release.
+// Returns why a stored run was interrupted. Also reads the records of older releases.
 StopCause stop_cause_in(const Value& stored);
 
 }  // namespace faultrig

@@ -1,6 +1,6 @@
-// What a run keeps an eye on while it drives clients: trace lines, nodes that die by themselves,
-// the progress display, and whoever may want it to stop. The driver asks it many times a second;
-// it looks no more often than it must.
+// The periodic work of a run: reading trace events, noticing nodes that have exited, measuring
+// clock offsets, and calling the observers. The driver calls it many times a second, and each task
+// runs only when its own interval has passed.
 #pragma once
 
 #include <filesystem>
@@ -18,32 +18,32 @@
 
 namespace faultrig {
 
-// Writes the history of a run to its file as it happens, and keeps the figures that a progress
-// display and the run record want. A write that the machine refuses must not unwind through a
-// driver's event loop: it is remembered, and the run asks for it.
-// Implemented in history_recorder.cpp.
+// Writes the history of a run as it happens, and counts the outcomes. A write error must not unwind
+// through a driver's event loop, so it is kept until the run asks for it.
 
-// An event as it is stored, without the line end: the first names the format of the file.
+// Returns the event's line in history.jsonl, without the newline. The first event also carries the
+// file's format version.
 std::string to_stored_line(const Event& event);
 
 class HistoryRecorder {
  public:
-  // Takes a line without its end. Throws EnvironmentError.
+  // Stores one line, which has no newline. Throws EnvironmentError.
   using Store = std::function<void(const std::string&)>;
-  // Throws EnvironmentError.
+  // Returns a Store that appends to this file. Throws EnvironmentError.
   static Store file_at(const std::filesystem::path& path);
 
   // Either may be empty.
   HistoryRecorder(Store store, std::function<void(const Event&)> on_event)
       : store_(std::move(store)), on_event_(std::move(on_event)) {}
 
-  // After a failure nothing more is written, so that the file stays a prefix of the history.
+  // Stores and counts the event, and passes it to `on_event`. Does nothing after a write error, so
+  // that the file stays a prefix of the history.
   void write(const Event& event);
-  // A line of the nemesis among the events.
+  // Writes a nemesis entry between the clients' events.
   void note(Time time, std::string_view f, const Value& value);
   const std::optional<EnvironmentError>& failure() const { return failure_; }
 
-  // From now on the next ok is the first.
+  // Resets `first_ok`, which will then be the time of the next successful operation.
   void expect_ok() {
     expects_ok_ = true;
     first_ok_.reset();
@@ -70,27 +70,31 @@ class HistoryRecorder {
 
 class RunWatch {
  public:
-  // All borrowed; `record` gets the deaths, how the clocks were wrong, and what went wrong; `note`
-  // is told of the clocks too.
+  // `parts` and `record` must outlive this. Unexpected exits, clock offsets and errors are added to
+  // `record`. `note` also receives each clock reading.
   RunWatch(RunParts& parts, RunRecord& record, std::function<void(const ClockReading&)> note)
       : parts_(parts), record_(record), note_(std::move(note)) {}
 
+  // Announces a phase to the observers. `ends` is its expected end, or 0 if that is unknown.
   void begin_phase(RunPhase phase, Time ends);
-  // For Driver::drive: why to stop, or "". Never throws EnvironmentError; it becomes the reason.
+  // Does the work that is due, and returns the reason to stop the run, if there is one. An
+  // EnvironmentError becomes that reason and is not thrown. `history` may be null.
   Stop look(const HistoryRecorder* history);
-  // Everything at once, whenever it was last looked at; for the end of a phase.
+  // Polls traces, processes and clocks now, whether or not they are due, as at the end of a phase.
   void look_at_everything();
-  bool slow_down();  // as ClockControl::slow_down, and records it
+  // Returns fast clocks to normal speed, and records that. Returns whether they were fast.
+  bool slow_down();
+  // Passes new trace events to the observers now.
   void look_at_trace();
-  // Throws EnvironmentError.
+  // Checks now for nodes that have exited. Throws EnvironmentError.
   void look_at_processes() { poll_deaths(); }
-  // For the main phase: why to stop or why no more is needed, or "".
+  // Like `look`, but also returns a reason if an observer wants to end the main phase.
   Stop look_for_enough(const HistoryRecorder* history);
   // Returns whether an interruption or an error is ending the run early.
   bool is_stopped() const { return static_cast<bool>(stop_); }
-  // For how long in all this process did not run, as when the host is suspended or swapping.
+  // Returns the total time for which this process did not run, as on a suspended or swapping host.
   Duration stalled() const { return stalled_; }
-  // The machine refused something: the first such error ends the run, later ones are warnings.
+  // Records an error. The first one ends the run, and later ones become warnings.
   void note(const EnvironmentError& error);
 
  private:
@@ -112,9 +116,10 @@ class RunWatch {
   Time next_deaths_{};
   Time next_progress_{};
   Time next_clocks_{}, next_reading_{};
-  std::size_t seen_records_ = 0;        // of the injector's, which only grow in number
-  std::vector<std::size_t> of_clocks_;  // those of them that strike clocks
-  std::pair<std::size_t, std::size_t> clock_faults_;  // begun, ended; when last read
+  std::size_t seen_records_ = 0;        // how many of the injector's records have been examined
+  std::vector<std::size_t> of_clocks_;  // the indices of the clock faults among them
+  // how many had begun and ended when last polled
+  std::pair<std::size_t, std::size_t> clock_faults_;
   std::map<NodeName, NodeState> last_state_;
   std::int64_t ok_ = 0;
   std::int64_t fail_ = 0;

@@ -1,5 +1,7 @@
-// What clients got from the system: success rates, refusals, and whether the faults have had an
-// effect.
+// Measures whether a run exercised the system: how well clients were served, and whether the faults
+// took effect.
+//
+// Cost: O(n log f) for n operations and f faults.
 #pragma once
 
 #include <cstdint>
@@ -17,32 +19,30 @@
 
 namespace faultrig {
 
-// Figures on how well clients were served, which show whether a run exercised the system.
-//
-// Cost: O(n log f) for n operations and f faults.
-
-// The figures of one kind of operation.
+// The counts for one kind of operation.
 struct KindService {
-  bool updates = false;                 // it may change something
-  std::uint64_t ok = 0;                 // answered, and done
-  std::uint64_t after_first_fault = 0;  // of these, completed after the first fault struck
-  std::uint64_t under_faults = 0;       // of these, completed while a fault was active
-  // Answered with a reason not to do it, as a cas that met another value, after the first fault.
+  bool updates = false;                 // operations of this kind may change the state
+  std::uint64_t ok = 0;                 // successes
+  std::uint64_t after_first_fault = 0;  // successes after the first fault was injected
+  std::uint64_t under_faults = 0;       // successes while a fault was active
+  // Definite negative responses after the first fault, such as a cas that found another value.
   std::uint64_t declined_after_first_fault = 0;
   friend bool operator==(const KindService&, const KindService&) = default;
 };
 
+// How many requests were sent to one node, and how many got a response.
 struct NodeService {
   std::uint64_t asked = 0;
-  std::uint64_t answered = 0;  // with whatever: a refusal is a sign of life
+  std::uint64_t answered = 0;  // includes refusals, which also show that the node is alive
   friend bool operator==(const NodeService&, const NodeService&) = default;
 };
 
+// How well the clients of a run were served, by kind of operation, by node and over time.
 struct ServiceRecord {
   std::map<std::string, KindService> kinds;
-  std::map<std::string, NodeService> nodes;  // those that were asked
-  // Whole seconds of the main phase, and those in which an update succeeded; any operation, where
-  // the workload has no updates.
+  std::map<std::string, NodeService> nodes;  // only nodes that got requests
+  // The length of the main phase in whole seconds, and the number of those in which an update
+  // succeeded. If the workload has no updates, any operation counts.
   std::uint64_t seconds = 0;
   std::uint64_t served_seconds = 0;
   friend bool operator==(const ServiceRecord&, const ServiceRecord&) = default;
@@ -53,61 +53,63 @@ class FaultWindows {
  public:
   explicit FaultWindows(std::span<const FaultRecord> faults);
   bool contains(Time time) const;
-  // When the first one struck; the end of time where none did.
+  // Returns when the first fault was injected, or Time::max() if there was none.
   Time first() const { return windows_.empty() ? Time::max() : windows_.front().first; }
 
  private:
-  std::vector<std::pair<Time, Time>> windows_;  // both ends belong to them; ascending and apart
+  std::vector<std::pair<Time, Time>> windows_;  // closed intervals, sorted and disjoint
 };
 
-// From `begun` to `ended` is the main phase. `codec` tells updates from what changes nothing.
+// Computes the counts. The main phase lasts from `begun` to `ended`. `codec` identifies updates.
 ServiceRecord measure_service(std::span<const Operation> operations,
                               std::span<const FaultRecord> faults, Time begun, Time ended,
                               const ClientCodec& codec);
 
-// Under these names reports find "27 of 30" among the figures of a verdict.
+// The names of the verdict's statistics that show `served_seconds`, as in "27 of 30".
 inline constexpr std::string_view seconds_with_update = "seconds with an update";
 inline constexpr std::string_view seconds_with_answer = "seconds with an answer";
 
-// Whether the node did what was asked or said why not; "no leader" is no such answer.
+// Returns whether the operation succeeded or got a definite negative response. A refusal such as
+// "no leader" does not count.
 bool is_answered(const Operation& operation);
 bool may_change_something(const Operation& operation, const ClientCodec& codec);
 bool has_updates(const ServiceRecord& service);
-std::uint64_t updates_under_faults(const ServiceRecord& service);  // that succeeded
+std::uint64_t updates_under_faults(const ServiceRecord& service);  // counts only successful ones
 
 Value to_value(const ServiceRecord& service);
 ServiceRecord service_record_from(const Value& stored);
 
-// Reads the `error` of an operation. The history format puts a code first: "timed-out: after 1 s".
-// harness/client.hpp writes these codes.
+// Classifies the `error` of an operation. In a history, an error begins with a code, as in
+// "timed-out: after 1 s". harness/client.hpp writes these codes.
 
 // The code of an operation that was still in flight when the run stopped.
 inline constexpr std::string_view cut_off_word = "cut off";
 
-// The code that the error begins with; a view of `error`.
+// Returns the code that the error begins with, as a view into `error`.
 std::string_view error_word(std::string_view error);
-// Why no answer came; nothing for any other error.
+// Returns why no response arrived, or nothing if the error is not a transport failure.
 std::optional<TransportFailure> transport_failure_of(std::string_view error);
-// Whether the node did no work for the client: nothing was sent, the connection broke, or the node
-// said that it cannot serve. A timeout is no refusal, nor is an answer such as "another value".
+// Returns whether the node did no work for the client: nothing was sent, the connection broke, or
+// the node said that it cannot serve. Timeouts and responses such as "another value" are not
+// refusals.
 bool is_refusal(std::string_view error);
-// Whether the error is one with which Redis and SQL servers refuse a request whatever it asks for.
+// Returns whether this is one of the errors with which Redis and SQL servers refuse all requests.
 bool says_unavailable(std::string_view error);
-// Whether the error's text speaks of a session, a token or a login.
+// Returns whether the error mentions a session, a token or a login.
 bool mentions_login(std::string_view error);
-// Whether a response came, but was not what the client expects.
+// Returns whether a response arrived, but was not what the client expects.
 bool is_unreadable_response(std::string_view error);
-// Without the code `crash` before an HTTP status, where it only means that the outcome is unknown.
+// Returns the error without the code `crash` before an HTTP status, where that code only means that
+// the outcome is unknown.
 std::string_view error_for_users(std::string_view error);
-// The status in an error of the HTTP client, or 0.
+// Returns the status in an error of the HTTP client, or 0 if it has none.
 int http_status_in(std::string_view error);
 
-// Whether a run should go on since faults that its plan asks for have had no effect yet.
-
-// The first of a plan's words (a family or a kind) none of whose faults took effect, though one
-// still may: not where several have come and gone without any, nor where one has been active for
-// some seconds, whose effect healing will show. A swarm is awaited until any fault of it took
-// effect. Empty where there is nothing to wait for.
+// Returns the first of the plan's fault names in `words` (families or kinds) that has not taken
+// effect yet but still may, so that the run should wait for it. Returns "" if there is none. A name
+// is not awaited if several of its faults have ended without effect, or if one has been active for
+// some seconds, since healing will show its effect. A swarm is awaited until any of its faults
+// takes effect.
 std::string awaited_effect(const std::vector<std::string>& words,
                            const std::vector<FaultRecord>& faults, Time now);
 

@@ -1,4 +1,4 @@
-// Rules out the user's setup before a live run injects its first fault.
+// Checks that the user's setup works before a live run injects its first fault.
 //
 // It watches the workload's own requests and sends none, so scripted plans keep their operations.
 // Random faults wait until each kind of request has worked and a read has returned something that
@@ -24,11 +24,12 @@
 
 namespace faultrig {
 
-// Whether the user wrote how the system is started or spoken to. False for bundled systems, and for
-// programs on standard input and output, such as a lab's submissions: their protocol is fixed.
+// Returns whether the user configured how the system is started or how clients talk to it. False
+// for bundled systems, and for programs on standard input and output, such as a lab's submissions,
+// whose protocol is fixed.
 bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest);
 
-// What to change in the manifest if every request of this kind ends with that error.
+// Returns advice on what to change in the manifest if every `operation` fails with this error.
 std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http);
 
 // How long random faults wait for a setup that has neither passed nor failed.
@@ -41,19 +42,23 @@ class SetupCheck {
   SetupCheck(const RunPlan& plan, const TargetManifest& manifest,
              const std::vector<std::string>& kinds, Cluster& cluster, const RunFolder* folder);
 
-  // `has_faults`: a fault has been injected, so failures no longer count against the setup.
+  // Records a client's event. Once `has_faults` is true, failures no longer count against the
+  // setup.
   void see(const Event& event, bool has_faults);
   // To be called a few times a second. Throws EnvironmentError if the backend does.
   void poll(Time now, bool has_faults);
-  // To be called before the nodes are stopped, which makes workers log errors.
+  // Collects the errors that workers have logged. Call it before stopping the nodes, which causes
+  // more.
   void note_worker_errors();
-  // After the last request. Withdraws the findings about workers that never ran.
+  // Finishes the check after the last request, and withdraws the findings about workers that never
+  // ran.
   void conclude(RunRecord& record);
 
   // Whether each kind of request has worked, and a write was read back if the workload has reads.
   bool has_passed() const;
   // Why it has not passed, and what to do; empty if it has.
   std::string what_is_missing() const;
+  // Returns whether random faults must still wait for the check.
   bool holds_faults(Time now) const;
   // Whether a service runs that may do or repeat work at any time.
   bool has_running_worker() const;

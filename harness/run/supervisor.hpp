@@ -57,18 +57,21 @@ class Supervisor final : public ForwardingCluster,
 
   RunHooks attach(RunParts& parts) override;
   void on_event(const Event& event) override;
-  // The cluster is ready. Until then an exit is a setup error, which readiness.hpp reports. A
-  // restarted process that exits within `startup_time` has failed to start.
+  // Starts supervising, once the cluster is ready. Until then an exit is a setup error, which
+  // readiness.hpp reports. A restarted process that exits within `startup_time` has failed to
+  // start.
   void begin(Duration startup_time);
-  // To be called a few times a second. Throws EnvironmentError if the backend does, if the host's
-  // disk is full, or if a service keeps exiting before the first fault.
+  // Reads the logs, notices exits and restarts nodes. Call it a few times a second. Throws
+  // EnvironmentError if the backend does, if the host's disk is full, or if a service keeps exiting
+  // before the first fault.
   void poll();
-  // The faults are about to be healed. Failed starts count from now on.
+  // Starts counting failed starts. Call it just before the faults are healed.
   void begin_recovery();
-  // The nodes are about to be stopped one by one, so what they then do is no finding.
-  // Throws EnvironmentError if the backend does.
+  // Stops reporting findings, because the nodes are about to be stopped one by one. Throws
+  // EnvironmentError if the backend does.
   void begin_shutdown();
-  // Whether a node waits for its restart, or has not yet outlived its last failed start.
+  // Returns whether a node is waiting to be restarted, or has not yet run for longer than it did in
+  // its last failed start.
   bool is_restarting() const;
   void stop_restarting() { restarts_ = false; }
   // A process may stop serving on purpose after its disk calls have failed. This restarts each such
@@ -76,6 +79,7 @@ class Supervisor final : public ForwardingCluster,
   bool restart_after_disk_errors();
 
   const FailurePolicy& policy() const { return policy_; }
+  // Returns whether a node has crashed or failed an SDK assertion.
   bool has_finding() const { return !crashes_.distinct.empty() || assertions_.has_failure(); }
   bool has_corrupted_data() const;
   // The nodes that have exited every time they were started since begin_recovery, without a crash
@@ -111,10 +115,11 @@ class Supervisor final : public ForwardingCluster,
     bool is_disk_failing = false;
     std::optional<Time> last_exit;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded
-    std::uint64_t member_log_read = 0;  // its size when the latest change was requested
+    // the size of members.txt when the latest change was requested
+    std::uint64_t member_log_read = 0;
     std::optional<MemberChange> pending_change;
     FaultExposure faults;
-    bool has_data_to_join = false;  // its data folder is as it should be for that
+    bool has_data_to_join = false;  // its data folder has been prepared for joining
     bool has_given_up = false;      // one of its processes exited without a report or a reason
 
     // These describe the current process.

@@ -26,13 +26,13 @@ class UpdateRecovery {
  public:
   enum class Period { before_faults, under_faults, after_healing };
 
-  // `codec` tells updates from reads.
+  // Records a client's event. `codec` distinguishes updates from reads.
   void see(const Event& event, Period period, const ClientCodec& codec);
 
-  // The nodes that should still serve an update. Until one has since healing, these are all that
-  // ever did. Then they are the others that did so before the first fault, if several did; a
-  // standby is not among them. Last, those that serve one kind of update must serve all that
-  // worked.
+  // Returns the nodes that have yet to serve an update after healing. Until some node has, these
+  // are all that ever served one. After that, they are the remaining nodes that served updates
+  // before the first fault, if several did, which excludes standbys. Finally, nodes that serve one
+  // kind of update must serve every kind that worked before.
   std::vector<NodeName> awaited() const;
   // The nodes that have served an update since healing, but keep returning server errors too, as
   // when a pool has kept some dead connections. One that did so before the faults is left out.
