@@ -43,11 +43,11 @@ class CatchUpWatch final : public RunObserver {
   std::map<NodeName, CatchUpRecord::Replica> positions_;
   std::map<NodeName, PositionBatches> batches_;  // only where positions come from the logs
   std::map<NodeName, PositionTrail> trails_;     // likewise
-  std::map<NodeName, std::int64_t> range_ends_;  // of the last line with a position
+  std::map<NodeName, std::int64_t> range_ends_;  // `range_end_field` of each node's last position
   bool reads_logs_, has_user_setup_;
   bool has_moved_ = false;     // some node has reported two positions
-  std::size_t falls_ = 0;      // of a node's position, without a restart
-  std::set<NodeName> fallen_;  // their position has fallen, with or without one
+  std::size_t falls_ = 0;      // how often a position decreased without a restart
+  std::set<NodeName> fallen_;  // nodes whose position has decreased for any reason
   const FaultInjector* injector_ = nullptr;
   std::map<NodeName, Time> first_advances_;
   std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position

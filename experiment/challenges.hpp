@@ -1,4 +1,4 @@
-// The challenges of Gossip Glomers by their names: what each one runs, and what it must reach.
+// The Gossip Glomers challenges: the test that each one runs, and its performance targets.
 //
 // Source: the pages of the challenges.
 #pragma once
@@ -20,22 +20,23 @@ struct Challenge {
   int rate = 10;
   std::string_view faults = "none";
   std::string_view availability = {};
-  std::string_view promise = {};
+  std::string_view promise = {};  // the consistency model to check; may be empty
   int latency_ms = 0;
-  // Targets, each "below"; 0: none.
-  double messages = 0;              // between servers, an operation
-  int median_ms = 0, worst_ms = 0;  // until all see what was broadcast
+  // The measured values must be below these targets. 0 means that there is none.
+  double messages = 0;              // messages between servers per operation
+  int median_ms = 0, worst_ms = 0;  // the time until a broadcast is visible on all nodes
 };
 
-// Throws UsageError, at that place, for an unknown one.
+// Returns the challenge of this name. Throws UsageError, located at `place`, if there is none.
 const Challenge& challenge_called(const std::string& name, const SourcePlace& place);
 
-// Maelstrom sends nothing for ten seconds and then reads once. Polling until the nodes agree would
-// refresh a node that reads stale data or gossips only when it gets a request. Does nothing
-// without a challenge, or if the plan sets `quiet_ms`.
+// Makes the plan wait ten seconds without requests and then read once, as Maelstrom does. Polling
+// until the nodes agree would refresh a node that reads stale data or gossips only when it gets a
+// request. Does nothing without a challenge, or if the plan sets `quiet_ms`.
 void wait_before_final_reads(RunPlan& plan);
 
-// Messages and latencies against the targets. `run` has the verdicts of its workload already.
+// Checks the message count and the latencies against the challenge's targets. `run` must already
+// have the verdicts of its workload.
 Verdict check_challenge(const JudgedRun& run, const Challenge& challenge);
 
 }  // namespace faultrig

@@ -1,5 +1,7 @@
-// The verdicts on crashes, on SDK assertions, and on how the system recovered after the faults were
-// healed.
+// The verdicts on crashes, on SDK assertions, and on how the system recovered after healing.
+//
+// Recovery and catch-up are liveness checks, so they are invalid only when nothing but the system
+// can be to blame. docs/crashes.md has the rules.
 #pragma once
 
 #include <optional>
@@ -12,19 +14,14 @@
 
 namespace faultrig {
 
-// The verdicts on how the system came back after the faults were healed. Both are liveness checks,
-// so they are invalid only when nothing but the system can be to blame. docs/crashes.md has the
-// rules.
-
-// Nothing if the run neither recovered nor waited out the timeout; the verdict `faults` then says
-// what happened instead.
+// Checks that the system served requests again after healing. Returns nothing if the run neither
+// recovered nor waited out the timeout; the verdict `faults` then says what happened instead.
 std::optional<Verdict> check_recovery(const RunRecord& record,
                                       std::span<const Operation> operations);
 
-// Nothing if the manifest does not say how to read a replica's position.
+// Checks that every replica caught up with the most advanced one. Returns nothing if the manifest
+// does not say how to read a replica's position.
 std::optional<Verdict> check_catch_up(const RunRecord& record);
-
-// The verdicts on what the supervisor saw: crashes, and the assertions of the system's own SDK.
 
 // Invalid if any node crashed, with one reason for each distinct crash.
 Verdict check_crashes(const CrashList& crashes);

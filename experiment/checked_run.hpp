@@ -1,5 +1,4 @@
-// A run with its history and the verdicts on it: what every report is made of, whatever the run was
-// made on.
+// A run with its history and its verdicts. All reports are made from this, on every backend.
 #pragma once
 
 #include <optional>
@@ -21,31 +20,34 @@ struct JudgedRun {
   RunRecord record;
   History history;
   Judgement judgement;
-  std::optional<ServiceRecord> service;  // where the main phase came to its end
-  Figures figures;                       // that a workload in a file has measured, and its limits
-  std::vector<FigureLimit> limits = {};
-  // Faults of the record that the history has corrected since they were logged.
+  // how well clients were served; set if the main phase ended
+  std::optional<ServiceRecord> service;
+  Figures figures;                       // measurements of a Lua workload
+  std::vector<FigureLimit> limits = {};  // the limits that it sets on them
+  // The faults that `review_leader_faults` has corrected since they were logged.
   std::vector<FaultRecord> corrected_faults = {};
 };
 
-// Checks by the checkers of the workload, within the budget of the record's plan, and asks whether
-// there is evidence enough (evidence.hpp).
+// Checks the history with the workload's checkers, within the plan's budget, and checks that the
+// run exercised the system enough (evidence.hpp).
 JudgedRun judge_run(RunRecord record, History history, const Workload& workload);
 
-// The checker of sets takes the last reads of a history for final ones. If the run was cut short
-// before those, an element that they lack may only be late, which makes that verdict unknown. The
-// same holds for a queue whose drain waits for late elements, also if they were still arriving.
+// Turns a verdict of lost elements into unknown if the run was cut short before its final reads.
+// The set checker treats the last reads of a history as final, but an element that they lack may
+// only be late. The same holds for a queue whose drain waits for late elements, also if they were
+// still arriving.
 void doubt_losses_before_final_reads(const RunRecord& record, const History& history,
                                      Judgement& judgement);
 
-// No anomaly of this run stands, and `why` is the cause: its verdict is unknown.
+// Turns every invalid verdict into unknown, with `why` as the reason.
 void doubt_anomalies(const std::string& why, Judgement& judgement,
                      UnknownCause cause = UnknownCause::not_deterministic);
 
+// Returns the limits that the plan sets for checking.
 CheckBudget budget_of(const RunPlan& plan);
 
-// Checks the faults that were aimed at the leader against what the clients saw. A log line may name
-// the wrong leader, such as the primary of another shard, but the history shows who took the
+// Checks whether the faults that were aimed at the leader really hit it. A log line may name the
+// wrong leader, such as the primary of another shard, but the history shows which node accepted the
 // writes.
 //
 // A fault missed if its target had clients and yet one other node acknowledged all the writes,

@@ -50,33 +50,34 @@
 namespace faultrig {
 namespace {
 
-// Nodes that lie while others do not.
+// Returns the nodes on which a Byzantine bug is planted, or none if that would be all of them.
 std::set<NodeName> byzantine_nodes_among(const RunPlan& plan, const TargetManifest& manifest) {
-  std::set<NodeName> liars;
+  std::set<NodeName> byzantine;
   for (const std::string& text : plan.bugs) {
     const std::size_t at = text.find('@');
     const auto bug = std::ranges::find(manifest.bugs, text.substr(0, at), &PlantedBug::name);
     if (bug == manifest.bugs.end() || !bug->lies) continue;
     if (at == std::string::npos) return {};
-    liars.insert(text.substr(at + 1));
+    byzantine.insert(text.substr(at + 1));
   }
-  return std::ssize(liars) < plan.nodes ? liars : std::set<NodeName>();
+  return std::ssize(byzantine) < plan.nodes ? byzantine : std::set<NodeName>();
 }
 
-std::chrono::milliseconds length_of(const std::vector<ScriptedFault>& script) {
+std::chrono::milliseconds script_length(const std::vector<ScriptedFault>& script) {
   std::chrono::milliseconds length{};
   for (const ScriptedFault& fault : script) length = std::max(length, fault.at + fault.length);
   return length;
 }
 
-// By the file system's clock, since that is when the run's folder got its files.
+// Returns when the run began by the file system's clock, for comparison with the times of files.
 std::filesystem::file_time_type start_of(const RunFolder* folder) {
   std::error_code missing;
   return folder != nullptr ? std::filesystem::last_write_time(folder->path(), missing)
                            : std::filesystem::file_time_type();
 }
 
-// Nothing for the clients of databases, which make their own tables and keys.
+// Describes the user's client, so that the workload can avoid existing data. Returns nothing for
+// scripts, bundled systems, and database clients that create their own tables and keys.
 std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const TargetManifest& manifest,
                                                 std::filesystem::file_time_type start) {
   if (!plan.workload_script.empty() || !has_user_setup(plan, manifest)) return std::nullopt;
@@ -92,8 +93,9 @@ std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const Targe
                      start.time_since_epoch() / std::chrono::seconds(1)};
 }
 
-// In a replicated store, an update after healing may repair the very divergence that the final
-// reads look for. Locks and scripts have steps that cannot stop at any point.
+// Returns whether the load resumes between healing and the final reads. It does not in a replicated
+// store, where an update may repair the very divergence that those reads look for, nor for a
+// workload whose steps cannot be suspended at any point.
 bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& manifest) {
   const bool has_effects = plan.workload == "exactly_once" || plan.workload == "delivery";
   const bool is_plain = has_effects || plan.workload == "register" || plan.workload == "set" ||
@@ -109,7 +111,8 @@ bool has_sessions(const RunPlan& plan) {
   return plan.workload == "session" || plan.workload == "causal_register";
 }
 
-// So a replicated store gets its update after the final reads, if its checks hold at any time.
+// Returns whether the load may resume after the final reads instead. That requires checkers that do
+// not depend on the final state.
 bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
                          const Workload& workload) {
   const auto needs_final_state = [](const auto& checker) {
@@ -122,8 +125,9 @@ bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
          std::ranges::none_of(workload.checkers, needs_final_state);
 }
 
-// A cache that the last fault has broken shows that only when a key is read, written and read
-// again. Requires a resumable load, which writes each key once in twice the allowed staleness.
+// Runs more load before the final reads, because a cache that the last fault has broken shows that
+// only when a key is read, written and read again. Requires a resumable load, which writes each key
+// once in twice the allowed staleness.
 void exercise_cache_after_healing(const RunPlan& plan, Workload& workload) {
   using std::chrono::seconds;
   if (workload.final == nullptr || (plan.faults.empty() && plan.fault_script.empty())) return;
@@ -133,7 +137,7 @@ void exercise_cache_after_healing(const RunPlan& plan, Workload& workload) {
   workload.final_wait += length;
 }
 
-// The kinds of request that must succeed for a run to be valid.
+// Returns the kinds of request that must succeed for a run to be valid.
 std::vector<std::string> required_kinds_of(const Workload& workload) {
   for (const auto& checker : workload.checkers) {
     const auto* const activity = dynamic_cast<const ActivityChecker*>(checker.get());
@@ -142,6 +146,8 @@ std::vector<std::string> required_kinds_of(const Workload& workload) {
   return {};
 }
 
+// Records that a script waited in vain for an event. That is a violation if the script says so, and
+// otherwise a warning.
 void note_unmet_wait(const UnmetWait& unmet, const RunObservers& observers, RunRecord& record) {
   if (!unmet.violates.empty()) {
     record.broken_invariants.push_back({unmet.violates, unmet.what, {}, unmet.at, "", 0});
@@ -211,27 +217,33 @@ class ScriptTakeover final : public RunObserver {
 
 }  // namespace
 
-RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Script& script,
+RunRecord conduct(const RunPlan& original, const TargetManifest& manifest, const Script& script,
                   const RunContext& context, const std::vector<RunObserver*>& extra_observers) {
-  RunPlan plan = context.folder != nullptr ? keep_scripts(asked, context.folder->path()) : asked;
+  RunPlan plan =
+      context.folder != nullptr ? keep_scripts(original, context.folder->path()) : original;
   Roles roles(manifest.leader_event);
-  // Rules come from the plan as it was asked. The folder's copies of its scripts are for later.
-  const bool is_simulated = traits_of(asked.backend).is_simulated;
-  RuleWatch rules(manifest, asked, read_rules(manifest, asked), !is_simulated);
+  // Rules are read from their original files. The copies in the run folder are for replays.
+  const bool is_simulated = traits_of(original.backend).is_simulated;
+  RuleWatch rules(manifest, original, read_rules(manifest, original), !is_simulated);
   LogWatch logs(manifest);
+  // Calls reach the backend through the supervisor, and then the status watch.
   StatusWatch statuses(context.cluster, context.driver, logs, manifest, plan);
   Supervisor cluster(statuses, manifest, is_simulated ? nullptr : context.folder,
                      [&] { return context.driver.now(); });
+
+  // Build the nemesis.
   std::optional<LineFile> fault_lines;
   if (context.folder != nullptr) fault_lines.emplace(context.folder->file("faults.jsonl"));
-  const auto note = [&](const FaultRecord& fault) {
+  const auto record_fault = [&](const FaultRecord& fault) {
     if (fault_lines) fault_lines->append(to_stored_line(fault));
     rules.note_fault(fault);
   };
   const Nemesis nemesis =
-      make_nemesis(script.faults, plan.seed.value(), cluster, roles, note, context.chance);
+      make_nemesis(script.faults, plan.seed.value(), cluster, roles, record_fault, context.chance);
   GeneratorPtr faults =
       context.faults_ahead ? context.faults_ahead(nemesis.schedule) : nemesis.schedule;
+
+  // Adapt the workload to the target.
   Workload& workload = script.workload;
   const auto start = start_of(is_simulated ? nullptr : context.folder);
   const auto client = is_simulated ? std::nullopt : facts_of_user_client(plan, manifest, start);
@@ -249,11 +261,12 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   GeneratorPtr load = workload.main;
   std::optional<ScriptClock> clock;
   if (has_waits(plan)) {
-    clock.emplace(read_waits(plan, scene_of(cluster)), length_of(script.faults.script), cluster,
+    clock.emplace(read_waits(plan, scene_of(cluster)), script_length(script.faults.script), cluster,
                   manifest.leader_event);
     faults = clock->paced(faults);
     load = plan.workload_script.empty() ? clock->limited(load) : clock->paced(load);
   }
+
   RunObservers observers;
   RunParts parts{cluster,
                  context.driver,
@@ -285,7 +298,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   // A client program is started for one node, and finds other servers by itself.
   parts.follows_leader = context.driver.reports_leader_hints() && !has_client_program;
 
-  // If several observers end the run at once, the first one's reason is recorded.
+  // Attach the observers. If several end the run at once, the first one's reason is recorded.
   NemesisFeed nemesis_feed(manifest, roles, nemesis, clock ? &*clock : nullptr);
   observers.attach(nemesis_feed, parts);
   observers.attach(cluster, parts);
@@ -299,7 +312,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   CatchUpWatch catch_up(manifest, plan, !is_simulated && context.folder != nullptr);
   observers.attach(catch_up, parts);
   StopOnCrash stop_on_crash(cluster);
-  // A run that restarts no node has no new reason to end, so that stored simulations replay.
+  // Crashes end only runs that restart their nodes, so that stored simulations still replay.
   if (plan.stop_on_anomaly && manifest.failures.restarts &&
       (plan.expected_checker.empty() || plan.expected_checker == checks::crashes)) {
     observers.attach(stop_on_crash, parts);
@@ -319,12 +332,15 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
       traits_of(plan.backend).runs_in_namespaces) {
     observers.attach(shared_data.emplace(manifest, start), parts);
   }
-  std::optional<StopOnAnomaly> stopping;
-  if (plan.stop_on_anomaly && workload.online) observers.attach(stopping.emplace(workload), parts);
-  ScriptTakeover takeover(asked, plan);
+  std::optional<StopOnAnomaly> stop_on_anomaly;
+  if (plan.stop_on_anomaly && workload.online)
+    observers.attach(stop_on_anomaly.emplace(workload), parts);
+  ScriptTakeover takeover(original, plan);
   if (context.faults_ahead) observers.attach(takeover, parts);
 
   RunRecord record = run_experiment(plan, parts);
+
+  // Read the rest of the logs, and add what the observers have found to the record.
   if (log_clock) log_clock->look(context.driver.now());
   logs.read_to_end();
   if (logs.has_fallen_behind()) rules.note_delay();

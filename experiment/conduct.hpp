@@ -1,4 +1,4 @@
-// One run, from its plan to its record: the same for every backend, the simulation included.
+// Assembles one run from its plan and executes it, in the same way on every backend.
 #pragma once
 
 #include <functional>
@@ -12,26 +12,29 @@
 
 namespace faultrig {
 
-// What a run acts on; borrowed.
+// What the backend provides for a run. Everything that it refers to must outlive the run.
 struct RunContext {
   Cluster& cluster;
   Driver& driver;
-  const RunFolder* folder = nullptr;  // nullptr: nothing is stored
-  DrawLog* chance = nullptr;          // of clients and faults reports there; may turn it
-  // What becomes of the schedule of faults; may be empty: it stays as it is.
+  const RunFolder* folder = nullptr;  // null if nothing is stored
+  // Sees every random draw of the clients and the nemesis, and may replace its value. May be null.
+  DrawLog* chance = nullptr;
+  // If set, wraps the generator of faults, so that a branch can replace it during the run.
   std::function<GeneratorPtr(GeneratorPtr)> faults_ahead = {};
 };
 
-// What the plan's words mean; borrowed. The workload is used up by the run.
+// The faults and the workload that a plan names, already parsed. The run consumes the workload's
+// generators.
 struct Script {
   const FaultChoice& faults;
   Workload& workload;
 };
 
-// Puts the parts together, carries the run out and completes the record. What is missing there is
-// what only the caller knows: `repeat_with`, `version` and `costs`. The observers join in their
-// order. Throws UsageError for a fault that this cluster cannot do though its backend can.
+// Builds the generators, the nemesis and the standard observers, runs the plan, and returns its
+// record. The caller fills in `repeat_with`, `version` and `costs`. `extra_observers` are called in
+// the given order. Throws UsageError for a fault that the backend supports but this cluster does
+// not.
 RunRecord conduct(const RunPlan& plan, const TargetManifest& manifest, const Script& script,
-                  const RunContext& context, const std::vector<RunObserver*>& observers);
+                  const RunContext& context, const std::vector<RunObserver*>& extra_observers);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// Checks that a run really exercised the system. A history without a fault may be clean because
-// nobody did anything after the first fault, or because the faults hit nobody.
+// Checks that a run really exercised the system. A history may be free of anomalies only because no
+// request succeeded after the first fault, or because the faults affected no node.
 #pragma once
 
 #include <optional>
@@ -13,22 +13,25 @@
 
 namespace faultrig {
 
-// Checker "activity", by what clients got of the system: unknown, with Inactivity, when a kind of
-// operation never succeeded after the first fault, when nothing at all did while a fault was in
-// force that left a majority of the nodes, or when a node that was asked never answered, though no
-// fault kept it from that and its clients were not served elsewhere.
+// Returns the verdict "activity". It is unknown, with Inactivity as its evidence, if:
+// - some kind of operation never succeeded after the first fault;
+// - nothing succeeded during faults that left a majority of the nodes intact; or
+// - a node never responded to its requests, although no fault prevented that and its clients were
+//   not served elsewhere.
 Verdict check_service(const ServiceRecord& service, const RunRecord& record,
                       std::span<const Operation> operations = {});
 
-// That changes succeeded in too few of these seconds to show anything, in a clause; else empty.
+// Returns a reason if updates succeeded in too few (`served`) of these `seconds` for the run to
+// prove anything, and otherwise "".
 std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds);
 
-// Adds that to what was checked, and doubts verdicts of a run in which nothing succeeded. `codec`
-// is that of the run's clients. Returns what clients got, where the main phase came to its end.
+// Adds the result of `check_service` to `judgement`, and makes the verdicts unknown if nothing
+// succeeded. `codec` is that of the run's clients. Returns how well clients were served, or nothing
+// if the main phase did not end.
 std::optional<ServiceRecord> check_evidence(const History& history, const ClientCodec& codec,
                                             const RunRecord& record, Judgement& judgement);
 
-// The nodes and links that a recorded fault took away from a quorum.
+// Returns the nodes and links that a recorded fault made unavailable to a quorum.
 Damage damage_of(const FaultRecord& fault, const Names& nodes);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// How the program ends: what leads to which exit code (harness/errors.hpp).
+// Maps verdicts and errors to exit codes (harness/errors.hpp).
 #pragma once
 
 #include "checkers/verdict.hpp"
@@ -12,15 +12,16 @@ namespace faultrig {
 struct JudgedRun;
 
 ExitCode exit_code_of(Validity validity);
-// For a run: an anomaly wins over a machine that refused, which wins over an interruption.
+// An anomaly takes precedence over an environment error, and that over an interruption.
 ExitCode exit_code_of(Validity validity, const RunRecord& record);
-// The same, and unknown where the run would be valid and its plan promises another verdict.
+// Like the above, but returns `unknown` for a valid run whose plan expects another verdict.
 ExitCode exit_code_of(const JudgedRun& run);
-// The worse of two, by the same order.
+// Returns the more serious of two exit codes, by the same precedence.
 ExitCode worse(ExitCode a, ExitCode b);
 
-// What a plan promises of its runs; a promise that is not kept means that the run did not test what
-// it was meant to.
+// Returns whether the run has the verdict that the plan's [expect] names, from the checker that it
+// names, if any. True without an expectation. A run that misses it did not test what it was meant
+// to.
 bool meets_guarantee(const RunPlan& plan, Validity validity, std::span<const Verdict> verdicts);
 
 }  // namespace faultrig

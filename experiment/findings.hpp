@@ -15,19 +15,19 @@ struct Finding {
   std::string check;        // the verdict that is invalid: "linearizable", "invariants"
   std::string detail = {};  // the anomaly or the property: "stale read"; may be empty
 
-  // As reports and run.json have it: "linearizable: stale read", "election-safety", "progress".
+  // Returns the name used in reports and run.json: "linearizable: stale read", "election-safety".
   std::string name() const;
 };
 
-// Each distinct crash, then broken invariants in the order in which they broke, then what the
-// checkers found.
+// Returns each distinct crash, then the violated invariants in order, then the checkers' anomalies.
 std::vector<Finding> findings_of(const JudgedRun& run);
 std::vector<std::string> finding_names(const JudgedRun& run);
 
-// The failure that another run must show to count as the same: the first crash, else what clients
-// saw, if they saw anything, and else the first broken invariant. It has a detail only if that
-// tells two failures apart. Nothing if there are no findings.
+// Returns the finding that another run must show to count as the same failure: the first crash,
+// else an anomaly that clients saw, else the first violated invariant. It has a detail only if that
+// distinguishes failures. Returns nothing if there are no findings.
 std::optional<Finding> failure_of(std::span<const Finding> findings);
+// Returns whether one of the findings matches `failure`, which comes from `failure_of`.
 bool shows_failure(std::span<const Finding> findings, const Finding& failure);
 
 }  // namespace faultrig

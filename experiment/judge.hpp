@@ -1,4 +1,5 @@
-// All verdicts on one run, and the one that counts.
+// Computes the verdicts on a run: those of the history's checkers, the one on its faults
+// (judge_faults.cpp), and those on invariants and liveness (judge_invariants.cpp).
 #pragma once
 
 #include <memory>
@@ -14,42 +15,39 @@
 
 namespace faultrig {
 
+// All verdicts on one run, and the overall result.
 struct Judgement {
   std::vector<Verdict> verdicts;
   Validity validity = Validity::unknown;
 };
 
-// Every checker under guard, then the verdict on the faults themselves.
+// Runs every checker, so that one that fails or exceeds the budget gives unknown. Then adds the
+// verdicts on the run itself, unless `record` is null.
 Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>> checkers,
                 const CheckBudget& budget, const RunRecord* record);
 
-// The names of all checkers that may have a verdict on a run of this workload: its own, and those
-// that check what the run was like.
+// Returns the names of all checkers that may give a verdict on a run of this workload: its own, and
+// those that check the run's record.
 std::vector<std::string> possible_verdicts(const Workload& workload);
 
-// Checks that the faults took effect. A run whose faults never took effect, that was cut short, or
-// that did not come back to life afterwards with every node has shown nothing, however clean its
-// history looks.
-// Implemented in judge_faults.cpp.
-
-// Checker "faults": valid, or unknown with Inactivity. A single fault without effect is only
-// marked in the list of faults; a family that never took effect makes it unknown. With a swarm,
-// which asks for no family, it is unknown when no fault at all did.
+// Returns the verdict "faults", which is valid, or unknown with Inactivity as its evidence. However
+// clean its history, a run proves nothing if its faults never took effect, if it was cut short, or
+// if not every node came back afterwards.
+//
+// A single fault without effect is only marked in the list of faults, but a whole family without
+// effect makes the verdict unknown. A swarm names no family, so any one fault is enough.
 Verdict judge_faults(const RunRecord& record);
 
-// The verdicts on what a run saw inside the target: invariants of its nodes, progress with only a
-// majority healed, and convergence with everything healed.
-// Implemented in judge_invariants.cpp.
-
-// Invalid when one was broken. Only for runs that watched over invariants.
+// Returns invalid if the nodes violated an invariant. Only for runs that checked invariants.
 Verdict judge_invariants(const RunRecord& record);
 
-// Invalid when no client was served within the promise; unknown when the run did not get so far.
-// Only for plans that ask for it.
+// Returns invalid if no client was served in time while only a majority was healed, and unknown if
+// the run did not get that far. Only for plans that ask for this check.
 Verdict judge_progress(const RunRecord& record);
 
-// Invalid when the nodes did not agree within the promise; unknown when the run did not get so far.
-// Only for plans that ask for it, on a backend that sees into the nodes.
+// Returns invalid if the nodes did not agree in time after healing, and unknown if the run did not
+// get that far. Only for plans that ask for this check, on a backend that can inspect the nodes'
+// state.
 Verdict judge_convergence(const RunRecord& record);
 
 }  // namespace faultrig

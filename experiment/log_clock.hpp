@@ -1,5 +1,5 @@
-// Records how long the nodes' logs and traces are as a run goes on. Each line can then be given a
-// time on the run's own clock, whatever the nodes write and whatever their clocks show.
+// Records the sizes of the nodes' logs and traces during a run. Each line can then be given a time
+// on the run's own clock, whatever the nodes write and whatever their clocks show.
 //
 // Cost: a system call for each file, ten times a second.
 #pragma once
@@ -21,7 +21,7 @@ class LogClock final : public RunObserver {
   void note_wall_clock(Time now);
   RunHooks attach(RunParts& parts) override;
   Stop on_tick() override;
-  // If the disk is full, the recording stops and the run continues.
+  // Records the current sizes. If the disk is full, the recording stops and the run continues.
   void look(Time now);
 
  private:

@@ -1,5 +1,5 @@
-// Reads the nodes' logs while a run goes on, for manifests that say by them when a node is ready,
-// when it leads, or what else it does. Looks at what is new ten times a second.
+// Reads the nodes' logs during a run, ten times a second, and matches the manifest's patterns. That
+// shows when a node is ready, and turns elections and other lines into trace events.
 #pragma once
 
 #include <cstdint>
@@ -20,14 +20,16 @@
 
 namespace faultrig {
 
-// A position from `catch_up.log` or `catch_up.command` comes as this event, with an `index`.
+// The event for a position from `catch_up.log` or `catch_up.command`, which is in its field
+// `index`.
 inline constexpr const char* position_event = "faultrig.position";
-// A field of that event: the end of a range that its line begins with the position.
+// A field of that event. It is 407 for a line like "applied 406 to 407", and else the position.
 inline constexpr const char* range_end_field = "range_end";
-// With `catch_up.log`, so does any other line that names a snapshot and its index, and no trouble.
+// With `catch_up.log`, the event for any other line that names a snapshot and its index and reports
+// no problem.
 inline constexpr const char* snapshot_event = "faultrig.snapshot";
 
-// Whether a node says in this line that something has not worked, or not yet.
+// Returns whether a log line says that something has failed, or has not worked yet.
 bool reports_trouble(const std::string& line);
 // The field of a leader's event that has the start of the line that `leader_log` matched.
 inline constexpr const char* leader_line_field = "line";
@@ -38,24 +40,25 @@ class LogWatch final : public RunObserver {
   // Reports the lines of `log:` triggers as events of that name. With any trigger the logs are read
   // more often. Call it before `attach`.
   void serve_triggers(const std::vector<std::string>& triggers);
-  // Requires a run folder where the manifest asks for anything.
+  // Requires a run folder if there is anything to look for.
   RunHooks attach(RunParts& parts) override;
   Stop on_tick() override;
   std::optional<AwaitedNode> unready_node() override;
-  // For whoever has the lines already: who hears of events, and a line.
+  // Sets the receiver of the events, for reading stored logs without a run.
   void tell(std::function<void(const TraceEvent&)> to) { tell_ = std::move(to); }
+  // Processes one line of a node's log.
   void take(const NodeName& node, const std::string& line);
-  // The node is about to get a new process, which will not finish the lines of the previous one.
+  // Reads the node's log and discards an interrupted line. Call it before the node is restarted.
   void note_restart(const NodeName& node);
   // Reads what is new in the logs.
   void look(Time now);
   // Reads the logs to their ends, after the nodes have stopped.
   void read_to_end();
-  // `listener` hears of each line that may have been an event and could not be searched.
+  // The listener is called for each line that may have been an event, but could not be matched.
   using Unread =
       std::function<void(const NodeName& node, const std::string& event, std::string_view why)>;
   void on_unread(Unread listener) { unread_ = std::move(listener); }
-  // `listener` hears of every line that a node logs. Call it before `attach`.
+  // The listener is called for every line that a node logs. Set it before `attach`.
   using Line = std::function<void(const NodeName& node, const std::string& line)>;
   void on_line(Line listener) {
     assert_that(driver_ == nullptr, "the listener is set before the log watch is attached");
@@ -67,7 +70,7 @@ class LogWatch final : public RunObserver {
  private:
   struct Log {
     std::filesystem::path file;
-    std::uint64_t read = 0;  // bytes
+    std::uint64_t read = 0;  // how many bytes have been read
     std::string partial;     // a line without its end
     bool is_cut = false;     // that line is too long to keep
   };
@@ -80,13 +83,13 @@ class LogWatch final : public RunObserver {
   bool asks_leader_command_ = false;
   bool has_fallen_behind_ = false;
   std::map<std::string, LogExpression> events_;  // by name
-  std::string waits_for_;                        // in words, for whoever waits in vain
+  std::string waits_for_;  // the message for a node that does not become ready
   std::map<NodeName, Log> logs_;
-  std::map<NodeName, std::string> interrupted_;  // the start of a line that one of ours has split
+  std::map<NodeName, std::string> interrupted_;  // the start of a line that faultrig's output split
   std::set<NodeName> ready_nodes_;
   bool awaits_bootstrap_ = false;
   NodeName first_node_;                           // which runs `bootstrap.command`
-  std::map<NodeName, std::string> last_failure_;  // of that or of `ready.command`, with its output
+  std::map<NodeName, std::string> last_failure_;  // the last failure of that or of `ready.command`
   std::int64_t last_term_ = 0;
   Duration interval_ = std::chrono::milliseconds(100);
   Time next_look_{};  // on the clock of the run

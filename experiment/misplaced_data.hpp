@@ -10,10 +10,12 @@
 
 namespace faultrig {
 
-// After the nodes have stopped. Requires that their data folders are in the run folder.
+// Sets `has_empty_data` and `discarded_file` if no node has stored anything in {data}. The nodes
+// must have stopped, and their data folders must be in the run folder.
 void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest,
                          RunRecord& record);
 
+// Makes the verdict unknown if the record shows that data outside {data} may explain the result.
 void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// Tells a replica that has stayed behind from one whose log is buffered. Such a log arrives in
-// batches of many lines and never in small ones, and holds back about one batch. A log that has
+// Distinguishes a replica that lags from one whose log output is buffered. A buffered log arrives
+// in batches of many lines, never in small ones, and holds back about one batch. A log that has
 // only every tenth position hides a few as well, but its steps are regular, unlike those of a node
 // that applies entries in batches.
 //
@@ -19,7 +19,7 @@ namespace faultrig {
 
 class PositionBatches {
  public:
-  // For each position in one node's log, with the time at which it was read.
+  // Records a position from the node's log, and the time at which it was read.
   void take(std::int64_t position, Time now) {
     if (last_line_ && now - *last_line_ > max_gap) {
       smallest_ = smallest();
@@ -65,7 +65,7 @@ class PositionBatches {
   static constexpr std::size_t max_recent_steps = 32;
   static constexpr double max_step = 1e18;
 
-  // They have a common divisor, or most are close to the smallest.
+  // Returns whether the recent steps have a common divisor, or most are close to the smallest.
   bool has_regular_steps() const {
     std::int64_t divisor = 0, small = 0;
     for (const std::int64_t step : recent_steps_) {
@@ -81,10 +81,10 @@ class PositionBatches {
   }
 
   Batch current_ = {0, 0};
-  std::optional<Batch> smallest_;  // of those before it
+  std::optional<Batch> smallest_;  // the smallest of the earlier batches
   std::optional<Time> last_line_;
   double position_ = 0, min_step_ = 0, max_step_seen_ = 0;
-  std::int64_t prompt_steps_ = 0;  // that came soon after the line before
+  std::int64_t prompt_steps_ = 0;  // how many steps came soon after the previous line
   std::deque<std::int64_t> recent_steps_;
 };
 

@@ -20,8 +20,9 @@ class PositionTrail {
     if (positions_.size() > max_positions) positions_.pop_front();
   }
 
-  // Whether the other node has logged about as many positions in the range of our last ones, but
-  // shares less than half of them. If either has skipped some, they need not meet.
+  // Returns whether the two nodes seem to count different things: the other has logged about as
+  // many positions in the range of our latest ones, but shares less than half of them. If either
+  // node skips positions, they need not share any.
   bool is_apart_from(const PositionTrail& other) const {
     if (std::ssize(positions_) < compared_positions) return false;
     const auto ours = positions_.end() - compared_positions;

@@ -1,5 +1,5 @@
-// What a target's manifest promises, as a plan says it: how soon somebody is served, how soon all
-// nodes agree, and what the history is checked against. What the plan says itself stays.
+// Copies the guarantees of a target's manifest into a plan: the time limits for progress and
+// convergence, and the consistency model to check. Values that the plan sets itself are kept.
 #pragma once
 
 #include <string>
@@ -11,24 +11,30 @@
 
 namespace faultrig {
 
-// Both throw UsageError for an option that the manifest does not have.
+// These set `plan.progress` and `plan.convergence` from the manifest. Both throw UsageError for an
+// option that the manifest does not have.
 void promise_progress(RunPlan& plan, const TargetManifest& manifest);
 void promise_convergence(RunPlan& plan, const TargetManifest& manifest);
 
-// The manifest's first word that is one of checkers/promises.hpp. A target that promises only other
-// things is held to those ("none"); one that says nothing is held to what the workload is usually
-// held to, and so is one whose promises contain all that a workload checks piece by piece, or whose
-// promise does not speak of what the workload does, and a workload that is hard to order
-// (workloads/workload.hpp). Where that has an option `promise`, "linearizable" is passed on to it.
-// Throws UsageError for a promise that is misspelt.
+// Sets `plan.promise`, the consistency model to check, to the first of the manifest's models that
+// checkers/promises.hpp knows, or to "none" if the manifest declares only other guarantees. The
+// workload keeps its default checks if:
+// - the manifest declares nothing;
+// - it declares every property that the workload checks separately;
+// - its model does not apply to the workload's operations; or
+// - the workload is hard to order (workloads/workload.hpp).
+//
+// "linearizable" is also passed to a workload that has an option `promise`. Throws UsageError for a
+// misspelled model.
 void promise_consistency(RunPlan& plan, const TargetManifest& manifest);
 
-// What the plan's workload checks though the manifest does not promise it, or that it checks no
-// answer at all, in sentences for the run's record.
+// Returns warnings if the workload checks a property that the manifest does not guarantee, or
+// checks no responses at all.
 std::vector<std::string> promise_warnings(const RunPlan& plan, const Workload& workload,
                                           const TargetManifest& manifest);
 
-// A warning if the manifest declares a consistency model that none of its workloads checks.
+// Returns a warning if none of the manifest's workloads checks a model that it declares, or else
+// "".
 std::string unchecked_consistency(const TargetManifest& manifest);
 
 }  // namespace faultrig

@@ -20,7 +20,7 @@ struct RoleProposal {
   std::string example;  // a line that it matches
 };
 
-// Only for keys that the manifest lacks. `logs` has the text of each node's log.
+// Returns patterns for the keys that the manifest lacks. `logs` has the text of each node's log.
 std::vector<RoleProposal> propose_roles(const TargetManifest& manifest,
                                         const std::map<std::string, std::string>& logs);
 

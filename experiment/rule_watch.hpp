@@ -1,7 +1,5 @@
-// Checks what nodes log against the rules of manifest and plan (checkers/rules/rule.hpp), on every
-// backend. A broken rule is a broken invariant in the record.
-//
-// The run itself says one thing: `faultrig.healed`, when every fault has been undone.
+// Checks the nodes' events against the rules of the manifest and the plan
+// (checkers/rules/rule.hpp), on every backend. A violated rule is recorded as a broken invariant.
 #pragma once
 
 #include <string>
@@ -17,21 +15,23 @@
 
 namespace faultrig {
 
+// The one event that comes from the run itself, when all faults have been healed.
 inline constexpr const char* healed_event = "faultrig.healed";
 
-// Those of the manifest and then those of the plan. Throws UsageError with the place of a text that
-// is no rule, and of a mistake in a file of rules.
+// Parses the rules of the manifest, and then those of the plan. Throws UsageError, with a location,
+// for an invalid rule or rule file.
 std::vector<Rule> read_rules(const TargetManifest& manifest, const RunPlan& plan);
-// "raft; granted: token grows per lock; my_rules.lua". Files lie beside that of `place`.
+// Parses a list such as "raft; granted: token grows per lock; my_rules.lua". File names are
+// relative to the file of `place`.
 std::vector<Rule> read_rules(const std::string& texts, const SourcePlace& place);
 
-// The names of all events that the rules speak of.
+// Returns the names of all events that the rules refer to.
 std::vector<std::string> events_of(const std::vector<Rule>& rules);
 
 class RuleWatch final : public RunObserver {
  public:
-  // Watches nothing where there are no rules.
-  // `is_live`: events of two nodes come in any order and up to a second late, as in stored logs.
+  // Does nothing if there are no rules. With `is_live`, events of different nodes may arrive in any
+  // order and up to a second late, as they also do in stored logs.
   RuleWatch(const TargetManifest& manifest, const RunPlan& plan, const std::vector<Rule>& rules,
             bool is_live);
   RuleWatch(const RuleWatch&) = delete;
@@ -43,19 +43,21 @@ class RuleWatch final : public RunObserver {
   Stop has_seen_enough() override;
   bool has_settled(Duration waited) override;
   void note_in(RunRecord& record) override;
-  // For whoever has no run to follow: events in order of time, then note_in.
+  // Checks one event. To check stored logs, pass their events in order of time and then call
+  // `note_in`.
   void take(NodeEvent event);
-  // Something that this node said was lost.
+  // Records that some of this node's events were lost.
   void note_gap(const std::string& node) { checker_.note_gap(node); }
-  // As in RuleJudge.
+  // Records that a line may have been this event, but could not be read.
   void note_unread(const std::string& node, const std::string& event, Time at,
                    std::string_view why) {
     checker_.note_unread(node, event, at, why);
   }
+  // Records that the logs were read too late for the times of their events to prove anything.
   void note_delay() {
     if (reads_logs_) checker_.note_delay();
   }
-  // Notes a fault that has begun, ended or gone on. Nodes that are replaced start empty.
+  // Call this whenever a fault's record changes. A node that is replaced starts without its state.
   void note_fault(const FaultRecord& fault);
 
  private:
@@ -63,23 +65,24 @@ class RuleWatch final : public RunObserver {
   void note_ends(const RunRecord& record);
   void hold_what_waits(const RunRecord& record);
 
-  std::vector<std::string> names_;  // of the rules
-  std::string warning_;             // about live rules that cannot be checked
-  bool is_live_ = false;            // lines of traces are numbered, and may be missing
-  bool reads_logs_ = false;         // where lines are not numbered
-  bool asks_for_healing_ = false;
-  bool counts_from_healing_ = false;  // a rule gives time from then on
-  bool keeps_data_ = false;           // a node that joins again has what it had
-  bool ends_run_ = false;             // at the first broken rule
-  Duration longest_wait_{};           // of the rules
-  Duration keep_last_{};              // of a long run; 0: nothing is forgotten
-  Time forgotten_{};                  // up to here
-  // When it is over is known at the end only: until then what nodes say waits.
+  std::vector<std::string> names_;    // the rules' names
+  std::string warning_;               // about live rules that cannot be checked
+  bool is_live_ = false;              // lines of traces are numbered, and may be missing
+  bool reads_logs_ = false;           // some events come from logs, whose lines are not numbered
+  bool asks_for_healing_ = false;     // a rule refers to `healed_event`
+  bool counts_from_healing_ = false;  // a rule's deadline counts from healing
+  bool keeps_data_ = false;           // a node keeps its data when it rejoins
+  bool ends_run_ = false;             // the first violation ends the main phase
+  Duration longest_wait_{};           // the longest deadline of any rule
+  Duration keep_last_{};              // for how long a long run keeps events; 0 means forever
+  Time forgotten_{};                  // earlier events have been discarded
+  // The time of `healed_event` is known only at the end, so events are buffered once healing
+  // begins.
   bool is_healing_ = false;
   std::vector<NodeEvent> waiting_;
   RuleJudge checker_;
   TraceContinuity continuity_;
-  Driver* driver_ = nullptr;  // of the run that is followed
+  Driver* driver_ = nullptr;  // null unless attached to a run
 };
 
 }  // namespace faultrig

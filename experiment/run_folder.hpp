@@ -1,4 +1,4 @@
-// The one reader of run folders: the result of a run, its record and its history.
+// Reads run folders: the result of a run, its record and its history.
 //
 // A run may have been killed at any moment, so every file may be missing or damaged.
 #pragma once
@@ -20,13 +20,12 @@
 
 namespace faultrig {
 
-// The result of one run. It is the same type whether the run is at hand or is read from its folder
-// (run_folder.hpp), and it is small enough to be kept for thousands of runs.
-
+// The summary of one run, whether it has just ended or is read from its folder. It is small enough
+// to be kept for thousands of runs.
 struct RunResult : VerdictSummary {
   std::vector<Finding> findings;           // empty unless the run is invalid
-  std::uint64_t updates_under_faults = 0;  // that succeeded
-  Figures figures;                         // that a Lua workload measured
+  std::uint64_t updates_under_faults = 0;  // updates that succeeded while a fault was active
+  Figures figures;                         // measurements of a Lua workload
 
   // These are copied from the record of the run.
   std::string digest;  // empty unless the run was simulated
@@ -49,9 +48,10 @@ RunResult result_of(const JudgedRun& run);
 // The result of a run that did not get as far as a verdict.
 RunResult unfinished_result(UnknownCause cause, std::string reason);
 
-// Whether a run of ours left this folder, rather than another tool.
+// Returns whether faultrig created this folder for a run, rather than another tool.
 bool is_run_folder(const std::filesystem::path& folder);
 
+// What could be read of a run's result from its folder.
 struct StoredResult {
   enum class State { judged, no_verdict, damaged, newer_format };
 
@@ -68,23 +68,22 @@ struct StoredResult {
 // Reads verdict.json and run.json. Throws EnvironmentError if one is there and cannot be opened.
 StoredResult read_run_result(const std::filesystem::path& folder);
 
-// As much of the record as a story needs: plan, nodes, faults, hints. Files that are missing or
-// damaged leave their part empty, as after a run that was killed. Throws UsageError for a plan that
-// cannot be read.
+// Reads the parts of the record that an explanation needs: plan, nodes, faults and hints. A missing
+// or damaged file leaves its part empty. Throws UsageError if the plan cannot be read.
 RunRecord record_of_run(const std::filesystem::path& folder);
-// Empty if the run did not get as far as writing a history.
+// Reads the run's history, which is empty if the run did not get as far as writing one.
 History history_of_run(const std::filesystem::path& folder);
 
-// Checks the history again, and adds the verdicts that no history can give: broken invariants,
-// progress, faults without effect. Their evidence stays in the run's own story. A run without a
-// verdict is unknown.
+// Checks a stored history again, and adds the stored verdicts that cannot be derived from a
+// history: invariants, progress and faults without effect. Their evidence is only in the run's
+// original report. A run without a stored verdict is unknown.
 Judgement judge_stored(const RunRecord& record, const History& history,
                        std::span<const std::unique_ptr<Checker>> checkers,
                        const CheckBudget& budget);
-// The same with the checkers and the budget of the run's own plan.
+// Reads a run folder and checks it again, with the checkers and the budget of its own plan.
 JudgedRun check_run_folder(const std::filesystem::path& folder);
 
-// The record and what else read_run_result needs, as run.json stores it.
+// Returns the contents of run.json: the record, and whatever else `read_run_result` needs.
 Value stored_form_of(const JudgedRun& run);
 
 }  // namespace faultrig

@@ -1,9 +1,10 @@
-// One look at the history of a long run while it goes on: judge it, and drop what is old and can no
-// longer matter (workloads/sieves.hpp).
+// Checks the history of a long run while the run continues, and prunes the old operations that can
+// no longer matter (workloads/sieves.hpp).
 //
-// A history that is cut off in the middle may lack what is merely late, so a lost element is only a
-// suspicion here: its surroundings stay, and the end of the run decides. Everything else that the
-// checkers find is certain. Pure; cost: that of reading and checking the text.
+// In an unfinished history, an element that seems lost may only be late. The operations around it
+// are therefore kept, and the end of the run decides. All other anomalies are certain.
+//
+// Cost: that of parsing and checking the text. It does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,36 +17,39 @@
 
 namespace faultrig {
 
-// Gives the lines of a history the indices 0, 1, 2 ... again, when some have been dropped.
+// Renumbers the events of a history consecutively from 0, after some have been dropped.
 class LineNumbers {
  public:
-  // `line`: as a run stores it, without its end. One of the nemesis has no index and stays as it
-  // is.
+  // Returns a stored line, which has no newline, with the next index. A nemesis line has no index
+  // and is returned unchanged.
   std::string next(std::string_view line);
 
  private:
   std::int64_t events_ = 0;
 };
 
+// The result of checking and pruning a history.
 struct Sifted {
-  std::string anomaly;  // what is certain, in a clause; then nothing is dropped and `text` is empty
-  std::string text;     // the lines that stay
-  LineNumbers numbers;  // for the lines that follow them
-  Time whole_from{};    // nothing that ended later is dropped
-  std::int64_t dropped = 0;         // operations
-  std::vector<std::string> doubts;  // why the checkers could not decide it
+  // describes a certain anomaly; if set, nothing is dropped and `text` is empty
+  std::string anomaly;
+  std::string text;                 // the lines that are kept
+  LineNumbers numbers;              // numbers the lines that are appended to them
+  Time whole_from{};                // no operation that ended after this time was dropped
+  std::int64_t dropped = 0;         // how many operations were dropped
+  std::vector<std::string> doubts;  // the reasons of any unknown verdicts
 };
 
-// `text`: whole lines of history.jsonl. Operations that ended before `before` may go. Requires
-// workload.sieve, and uses nothing of the workload that a run changes. Throws HistoryError.
+// Checks `text`, which holds whole lines of history.jsonl, and prunes operations that ended before
+// `before`. Requires `workload.sieve`, and uses no part of the workload that a run changes. Throws
+// HistoryError.
 Sifted sift(std::string_view text, const Workload& workload, Time before,
             const CheckBudget& budget);
 
-// Throws UsageError, with its place, where the plan has `keep_last` and something that needs the
-// whole history.
+// Throws UsageError, with a location, if the plan combines `keep_last` with something that needs
+// the whole history.
 void refuse_what_needs_everything(const RunPlan& plan, const Workload& workload);
 
-// That the history of such a run would take much memory, and what helps; empty if it would not.
+// Returns a warning with advice if the plan's history would need a lot of memory, and otherwise "".
 std::string why_too_long(const RunPlan& plan);
 
 }  // namespace faultrig

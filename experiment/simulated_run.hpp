@@ -1,8 +1,8 @@
-// One simulated run, from a complete plan to its judgement: what `faultrig run --backend sim` does
-// once and a campaign some thousand times.
+// Simulates and checks one run. `faultrig run --backend sim` does this once, and a campaign
+// thousands of times.
 //
-// A function of the plan and the seed and of nothing else; no file unless a run folder is given.
-// Runs may go on in several threads at once, also those of one ReadySimulation.
+// The result depends only on the plan and the seed, and no file is written without a run folder.
+// Several threads may simulate at once, even from the same ReadySimulation.
 #pragma once
 
 #include <functional>
@@ -28,21 +28,23 @@ namespace sim {
 class Chooser;  // harness/sim/order.hpp
 }
 
+// Optional ways to store, observe or steer a simulation. Every pointer and function may be null.
 struct SimulationExtras {
-  const RunFolder* folder = nullptr;  // what a live run stores, and the nodes' traces
-  std::function<Stop()> should_stop = {};
-  sim::RunTrace* recording = nullptr;               // every step and draw
-  std::function<void(const Event&)> on_event = {};  // of the history; may be empty
-  // Every trace line, as a live node would write it; may be empty. Costs about as much as the rest.
+  const RunFolder* folder = nullptr;  // gets the same files as in a live run, and the nodes' traces
+  std::function<Stop()> should_stop = {};           // is polled, and may interrupt the run
+  sim::RunTrace* recording = nullptr;               // records every step and random draw
+  std::function<void(const Event&)> on_event = {};  // receives the events of the history
+  // Receives every trace event, as a live node would write it. This roughly doubles the run's cost.
   std::function<void(const TraceEvent&)> on_trace = {};
   std::function<void(const RunProgress&)> on_progress = {};
-  sim::RunListener* listener = nullptr;  // hears what nodes do; borrowed
-  sim::Chooser* chooser = nullptr;       // in place of the steps of the plan's order; borrowed
-  // As --stop-on-anomaly, and also at a broken invariant: for whoever asks only whether it fails.
+  sim::RunListener* listener = nullptr;  // is told of the nodes' messages, events and restarts
+  sim::Chooser* chooser = nullptr;       // picks each step, in place of the plan's fixed order
+  // Stops at the first anomaly or violated invariant, for callers that only need to know whether
+  // the run fails.
   bool ends_when_broken = false;
 };
 
-// A plan with all that it says of a simulation understood, whatever the seed.
+// A plan that has been parsed and validated for simulation, and can be run with any seed.
 struct ReadySimulation {
   RunPlan plan;
   TargetManifest manifest;
@@ -51,26 +53,25 @@ struct ReadySimulation {
   WorkloadMaker workload;
 };
 
-// Readies a plan whose faults and workload are understood already. Throws UsageError, with its
-// place, for what the plan asks and a simulation cannot do.
+// Prepares a plan whose faults and workload are already parsed. Throws UsageError, with a location,
+// if the plan asks for something that a simulation cannot do.
 ReadySimulation ready_simulation(const RunPlan& plan, const TargetManifest& manifest,
                                  FaultChoice faults, WorkloadMaker workload);
+// Like `ready_simulation`, but parses the faults and the workload too.
 ReadySimulation read_simulation(const RunPlan& plan, const TargetManifest& manifest);
+// Simulates one run with this seed, and checks it.
 JudgedRun simulate(const ReadySimulation& ready, std::uint64_t seed,
                    const SimulationExtras& extras = {});
 // Throws UsageError where `simulate` would, without running anything.
 void check_simulable(const ReadySimulation& ready);
 
-// For a plan that is run with its own seed only.
+// These two prepare the plan themselves, and use its own seed.
 JudgedRun simulate(const RunPlan& plan, const TargetManifest& manifest,
                    const SimulationExtras& extras = {});
 void check_simulable(const RunPlan& plan, const TargetManifest& manifest);
 
-// What was said in a simulated run that has ended: the run is made again from its seed, with
-// somebody who takes notes.
-
-// Up to `until`. Nothing when the run does not come out the same, as one that was cut short. Costs
-// a run.
+// Simulates a finished run again from its seed, and returns its messages up to `until`. Returns
+// nothing if the digest differs, as it does for a run that was cut short. Cost: one run.
 std::optional<MessageLog> messages_again(const ReadySimulation& ready, const RunRecord& record,
                                          Time until);
 

@@ -16,7 +16,7 @@
 
 namespace faultrig {
 
-// Adds a doubt if a live run of a user's queue has several such elements.
+// Makes the verdict unknown if a live run of a user's queue has several such elements.
 void doubt_skipped_elements(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict);
 

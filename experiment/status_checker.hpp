@@ -37,24 +37,26 @@ class StatusChecker {
   static constexpr Duration time_to_persist = std::chrono::seconds(3);
 
   explicit StatusChecker(const TargetManifest& manifest);
+  // Returns whether the manifest gives any way to read leaders, terms, votes or states.
   bool has_sources() const { return leader_ || term_ || vote_ || state_ || has_query_; }
   bool reads_states() const { return state_ || has_query_; }
   bool has_query() const { return has_query_; }
 
+  // Checks one line of a node's log.
   void take(const NodeName& node, const std::string& line, Time now);
-  // The node has run for this long, with a working disk.
+  // Records that the node has run for this much longer, with a working disk.
   void note_running(const NodeName& node, Duration length) { nodes_[node].running += length; }
-  // Whether a node may now be the only voter.
+  // Sets whether a node may now be the only voter.
   void note_sole_voter(bool may_be_one) { has_sole_voter_ = may_be_one; }
-  // The node has acknowledged a write that was sent at that time.
+  // Records that the node has acknowledged a write that was sent at `sent`.
   void note_write(const NodeName& node, Time sent) { nodes_[node].last_write = sent; }
-  // The node has a new process. Lines that arrive before `settled` may be of either process.
+  // Records a restart. Lines that arrive before `settled` may come from the old or the new process.
   void note_restart(const NodeName& node, Time now, Time settled);
-  // The node has left the system or lost its data, so it is held to nothing that it logged before.
+  // Discards what the node has logged, because it has left the system or lost its data.
   void forget(const NodeName& node);
 
-  // The first violation of each kind. One that rests on inferred or perhaps replayed terms may be
-  // included only by note_in(), since a later line may show that it is none.
+  // Returns the first violation of each kind. One that depends on inferred or possibly replayed
+  // terms is added only by `note_in`, since a later line may refute it.
   const std::vector<BrokenInvariant>& violations() const { return violations_; }
   // The index in the node's last report of its state.
   std::optional<std::int64_t> index_of(const NodeName& node) const;
@@ -67,12 +69,13 @@ class StatusChecker {
     Time at{};
     std::string line;
     Value value = {};       // the vote or the hash
-    std::int64_t term = 0;  // of a report of a term
-    Duration running{};     // the node's, at that time
+    std::int64_t term = 0;  // set if a term is reported
+    Duration running{};     // for how long the node had run by then
     int process = 0;
     bool is_of_sole_voter = false;
   };
-  // A fall after a restart, which counts unless the awaited terms follow at once.
+  // A decrease of the term after a restart. It is a violation unless the awaited terms follow at
+  // once.
   struct PossibleReplay {
     BrokenInvariant violation;
     std::set<std::int64_t> awaited;

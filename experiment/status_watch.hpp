@@ -22,10 +22,9 @@ namespace faultrig {
 // replicas a moment to reach the same index, so that their final states are compared.
 //
 // Cost: a pass over the recent faults ten times a second.
-
 class StatusWatch final : public ForwardingCluster, public MemberControl, public RunObserver {
  public:
-  // All must outlive this.
+  // The arguments must outlive this.
   StatusWatch(Cluster& cluster, Driver& driver, LogWatch& logs, const TargetManifest& manifest,
               const RunPlan& plan);
 
@@ -64,7 +63,7 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
   std::set<NodeName> running_, leaving_, joining_;
   std::map<ProcessId, Time> writes_;  // in flight, and when they were sent
   Time last_count_{};
-  std::size_t ended_faults_ = 0;  // so many of the first records have ended
+  std::size_t ended_faults_ = 0;  // the fault records before this index have all ended
   const ClientCodec* codec_ = nullptr;
   const FaultInjector* injector_ = nullptr;
 };
@@ -73,11 +72,12 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
 bool is_about_other_leader(const std::string& line, const NodeName& node,
                            const std::vector<NodeName>& nodes);
 
-// Checks that no two nodes lead in the same term, wherever the manifest's [roles] captures a term.
-// A system with several replication groups names the group in the field `group`. If the first term
-// already has two leaders and one of their lines seems to be about another node, `leader_log`
-// matches followers too, and the verdict is unknown. So it is if every node seems to lead that term
-// before any fault, unless each says so in plain words.
+// Checks that no two nodes lead in the same term, if the manifest's [roles] captures a term. A
+// system with several replication groups names the group in the field `group`.
+//
+// The verdict is unknown if `leader_log` seems to match followers too. That is the case if the
+// first term already has two leaders and one of their lines seems to be about another node, or if
+// every node seems to lead that term before any fault without clearly saying so.
 //
 // Cost: one lookup and one entry for each election.
 
@@ -107,8 +107,9 @@ class ElectionWatch final : public RunObserver {
   std::optional<BrokenInvariant> violation_;                 // the first one
   std::optional<Claim> claim_of_follower_;
   const FaultInjector* injector_ = nullptr;
-  std::set<NodeName> first_leaders_;    // of the first term, before any fault, if it has several
-  std::optional<Claim> unclear_claim_;  // one of theirs that a follower might make too
+  // the first term's leaders before any fault, if there are several
+  std::set<NodeName> first_leaders_;
+  std::optional<Claim> unclear_claim_;  // one of their lines that a follower might log too
   std::string partial_term_;            // see describe_partial_number
   Driver* driver_ = nullptr;
 };

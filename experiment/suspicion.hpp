@@ -1,5 +1,5 @@
-// Tells the unknown runs that may have shown a bug from those that only showed too little. Among
-// many varied runs, the latter do not matter, but one of the former prevents a valid result.
+// Distinguishes unknown runs that may have shown a bug from those that only tested too little. In a
+// campaign of varied runs the latter do not matter, but one of the former prevents a valid result.
 #pragma once
 
 #include <algorithm>
@@ -11,10 +11,11 @@ namespace faultrig {
 
 // Values of WhyUnknown::subject.
 inline constexpr const char* possible_anomaly = "possible anomaly";  // or a mistake in the setup
-inline constexpr const char* unconfirmed_anomaly = "unconfirmed";    // by its control runs
-inline constexpr const char* awaits_operator = "operator";           // as the manifest allows
+// control runs did not confirm it
+inline constexpr const char* unconfirmed_anomaly = "unconfirmed";
+inline constexpr const char* awaits_operator = "operator";  // the manifest lets it stay down
 
-// The first verdict that makes the run suspicious, or nullptr.
+// Returns the first unknown verdict that may point to a bug, or null if there is none.
 inline const Verdict* suspicion_in(std::span<const Verdict> verdicts) {
   const bool may_stay_down = std::ranges::any_of(
       verdicts, [](const Verdict& verdict) { return verdict.why.subject == awaits_operator; });

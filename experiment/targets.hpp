@@ -1,5 +1,5 @@
-// The bundled targets, which can be simulated: one plain table, which the build makes of the list
-// in CMakeLists.txt.
+// The reference systems that can be simulated. The build generates their table from the list in
+// CMakeLists.txt.
 #pragma once
 
 #include <map>
@@ -12,22 +12,23 @@
 
 namespace faultrig {
 
-// The bundled target whose program the nodes of this manifest run, whatever it calls itself;
-// nullptr for all others: their program is all there is of them.
+// Returns the simulated form of the program that the manifest's nodes run, whatever the manifest is
+// called. Returns null if the program cannot be simulated.
 const SimulatedTarget* find_simulated_target(const TargetManifest& manifest);
+// Returns the names of the reference systems in this build.
 std::vector<std::string> simulated_targets();
 
-// Simulates targets whose programs speak over standard input and output
-// (harness/plan/wrapped_commands.hpp); set by the program that may start processes, else nullptr.
-// What it returns lives as long as the process; any thread may call.
+// A hook that returns the simulated form of a program that communicates over standard input and
+// output (harness/plan/wrapped_commands.hpp). It is null unless the executable can start processes
+// and has set it. It is thread-safe, and its result lives as long as the process.
 inline const SimulatedTarget* (*find_program_target)(const TargetManifest& manifest) = nullptr;
 
-// The target's own options: the manifest's defaults, and over them what the plan says. Throws
-// UsageError for an option that the manifest does not have.
+// Returns the target's options: the manifest's defaults, overridden by the plan. Throws UsageError
+// for an option that the manifest does not have.
 std::map<std::string, Value> target_options(const RunPlan& plan, const TargetManifest& manifest);
 
-// Throws UsageError for options that the target, one of the table above, cannot run with: alone,
-// together, or with so many nodes, this workload and these clocks. The same on every backend.
+// Throws UsageError if a reference system's options are invalid, conflict with each other, or do
+// not fit the plan's node count, workload or clocks. The rules are the same on every backend.
 void check_target(const RunPlan& plan, const TargetManifest& manifest);
 // How much longer than its manifest says a reference system may take to converge in this live run.
 // Throws what check_target does.

@@ -10,8 +10,8 @@
 
 namespace faultrig {
 
-// Adds a doubt if a request was declined as a duplicate but never took effect, or if new rows such
-// as "order-17-2", -17 or null seem to be second effects of requests that were repeated.
+// Makes the verdict unknown if a request was declined as a duplicate but never took effect, or if
+// new rows such as "order-17-2", -17 or null seem to be second effects of repeated requests.
 void doubt_unclear_effects(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict);
 

@@ -8,10 +8,11 @@
 
 namespace faultrig {
 
-// Sets each such option that the plan leaves open. Requires a plan with a seed.
+// Picks a random value for each option of [vary] that the plan does not set. The plan must have a
+// seed.
 void draw_options(const TargetManifest& manifest, RunPlan& plan);
 
-// Adds their values to the record, and to its error if a node did not start.
+// Adds the values of the varied options to the record, and to its error if a node did not start.
 void note_varied_options(const TargetManifest& manifest, RunRecord& record);
 
 }  // namespace faultrig
