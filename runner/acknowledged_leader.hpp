@@ -28,7 +28,7 @@ class AcknowledgedLeader final : public RunObserver {
 
   RunHooks attach(RunParts& parts) override;
   void on_event(const Event& event) override;
-  // Takes the outcome of a write. Returns true if `node` has just become the leader.
+  // Records the outcome of a write. Returns true if `node` has just become the leader.
   bool note_write(const NodeName& node, bool is_acknowledged, bool has_had_faults);
 
  private:
@@ -36,7 +36,7 @@ class AcknowledgedLeader final : public RunObserver {
   std::set<ProcessId> writing_;
   std::map<NodeName, bool> last_outcomes_;  // whether a node acknowledged its last write
   NodeName writer_, previous_writer_, leader_;
-  int streak_ = 0;  // of `writer_`
+  int streak_ = 0;  // how many writes in a row `writer_` has acknowledged
   bool has_many_writers_ = false;
   std::int64_t changes_ = 0;
   const RunParts* parts_ = nullptr;

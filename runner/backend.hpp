@@ -1,4 +1,4 @@
-// What the commands ask of backends by name, simulated and live alike.
+// Looks up the descriptions, options and capabilities of simulated and live backends by name.
 #pragma once
 
 #include <string>
@@ -10,19 +10,19 @@
 namespace faultrig {
 
 std::string summary_of_backend(const std::string& backend);
-// Throws UsageError with the nearest known one.
+// Throws UsageError, suggesting the closest name, if there is no such backend.
 void refuse_unknown_backend(const std::string& backend, const SourcePlace& place = {});
-// A plan may have a table for every backend, of which one runs. Throws UsageError for what is wrong
-// in any of them.
+// Validates the plan's option tables for all backends, not only the one that it runs on. Throws
+// UsageError.
 void check_backend_options(const RunPlan& plan);
-// Why no cluster of the backend can do that; empty when some can.
+// Returns why the backend never has this capability, or "" if at least some of its clusters do.
 std::string backend_cannot(const std::string& backend, Capability capability);
-// Why the backend cannot do the fault, and what would make it possible; empty when it can.
+// Returns why the backend cannot inject this fault and what would help, or "" if it can.
 std::string obstacle(const FaultDescription& fault, const std::string& backend);
-// Why it can be done by some clusters of the backend only; empty when by all.
+// Returns why only some of the backend's clusters support this fault, or "" if all do.
 std::string partial_obstacle(const FaultDescription& fault, const std::string& backend);
 
-// The plan's table of options for the backend that it runs on; added if there is none.
+// Returns the plan's options for the backend that it runs on, adding an empty table if needed.
 Options& own_backend_options(RunPlan& plan);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// Says what a valid run of a bank or a queue could not have noticed.
+// Warns of anomalies that a valid run of a bank or a queue could not have detected.
 #pragma once
 
 #include "experiment/checked_run.hpp"

@@ -1,8 +1,8 @@
-// Processes that execute parts of a campaign: started, awaited and ended. The one place outside
-// the live shell that starts any; what is started, the command line says.
+// Starts, awaits and stops the child processes that execute parts of a campaign. No other code
+// outside live/ starts processes.
 //
-// Each is a process group of its own, so that Ctrl-C reaches it through us and once; and each is
-// asked to end when we die, however that happens. All calls come from one thread.
+// Each child has its own process group, so that Ctrl-C reaches it only once, through us. Each is
+// signalled to exit when this process dies for any reason. All calls must come from one thread.
 #pragma once
 
 #include <chrono>
@@ -15,36 +15,36 @@
 
 namespace faultrig {
 
-// Cores that this process may use: in a container, or a job of a cluster, not all.
+// Returns how many cores this process may use. In a container or a batch job, that may not be all.
 unsigned usable_cores();
 
 class ChildProcesses {
  public:
   struct Ended {
-    std::size_t number = 0;
-    int exit_code = 0;  // 128 + signal where a signal ended it
+    std::size_t number = 0;  // as passed to `start`
+    int exit_code = 0;       // 128 plus the signal's number if a signal killed it
   };
 
   ChildProcesses();
-  // Kills what still runs.
+  // Kills the children that are still running.
   ~ChildProcesses();
   ChildProcesses(const ChildProcesses&) = delete;
   ChildProcesses& operator=(const ChildProcesses&) = delete;
 
-  // `command[0]` is the path of the program. What it prints goes to the file `output`. Throws
-  // EnvironmentError.
+  // Starts a child, which `number` identifies from then on. `command[0]` is the path of the
+  // program, and its output goes to the file `output`. Throws EnvironmentError.
   void start(std::size_t number, const std::vector<std::string>& command,
              const std::filesystem::path& output);
-  // The same for a copy of this process, which has all that is loaded and known here: it does
-  // `body`, which returns its exit code, and nothing else. Only where this process has one thread.
+  // Like `start`, but forks this process. The child runs `body` and exits with its result. This
+  // process must have only one thread.
   void start_copy(std::size_t number, const std::function<int()>& body,
                   const std::filesystem::path& output);
   std::size_t running() const;
-  // The next that ends, or nothing after `longest`, or when a signal came.
+  // Waits for the next child to exit. Returns nothing after `longest`, or if a signal arrives.
   std::optional<Ended> wait(std::chrono::milliseconds longest);
-  // The next that ends, however long that takes. One must be running.
+  // Waits for the next child to exit, without a timeout. At least one must be running.
   Ended wait();
-  // SIGTERM: a run heals and says what it saw so far.
+  // Sends SIGTERM, on which a run heals its faults and reports what it has seen so far.
   void ask_to_end(std::size_t number);
   void ask_all_to_end();
 

@@ -16,8 +16,6 @@
 
 namespace faultrig {
 
-// The names under which the services of a compose file find each other, as `client.hosts` has them.
-
 // Maps each host name, container name and alias to its node. A name that several nodes share
 // identifies none, and is left out. Entries of `given`, the user's own table, take precedence.
 inline Value service_hosts(const live::Services& services, const Value& given = {}) {

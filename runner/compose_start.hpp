@@ -16,10 +16,11 @@
 
 namespace faultrig {
 
+// The parts of a target that may change once its services are running.
 struct StartedTarget {
   TargetManifest manifest;
   live::ClientMaker clients;
-  std::set<NodeName> unasked = {};     // nodes that no client starts from
+  std::set<NodeName> unasked = {};     // nodes to which no client is assigned
   bool leader_needs_refusals = false;  // see AcknowledgedLeader
 };
 
@@ -32,8 +33,9 @@ struct ServiceStartParts {
   bool is_quiet;
 };
 
-// Does nothing unless the cluster is that of a compose file. If the services do not get ready, the
-// cluster keeps the error for the run to record. Throws UsageError if the user has to decide.
+// Starts the services and updates `target`, if the cluster comes from a compose file. If they do
+// not become ready, the cluster keeps the error for the run to record. Throws UsageError if the
+// user has to choose the clients.
 void start_services(const ServiceStartParts& parts, StartedTarget& target);
 
 }  // namespace faultrig

@@ -15,21 +15,25 @@
 namespace faultrig {
 
 struct ComposeTarget {
-  std::shared_ptr<const live::Services> services;  // its wish includes what the plan says
+  std::shared_ptr<const live::Services> services;  // with the plan's settings merged in
   TargetManifest manifest;
 };
 
-// `plan` may say more than the file: target.ask and what stands under [client]. Throws UsageError.
+// Builds the target from the file's services and the plan's `target.ask` and [client]. Throws
+// UsageError.
 ComposeTarget compose_target(live::Services services, const RunPlan& plan);
-// The manifest by the file alone, with or without clients: for a stored run or a list.
+// Returns a manifest from the compose file alone, for a stored run or a listing. It may lack
+// clients.
 TargetManifest manifest_of_compose(const std::string& path);
 
-// Puts the target's nodes into the plan: on docker, by the names of their services.
+// Makes the plan run on Docker, with the target's services as its nodes.
 void take_services(const ComposeTarget& target, RunPlan& plan);
+// Returns the factory for the target's cluster of containers.
 live::ReadyBackend machines_of(const ComposeTarget& target, const RunPlan& plan);
-// What the user has settled. It has no protocols if the clients do not speak to a known database.
+// Returns the user's explicit choices for the clients. The result has no protocols if the clients
+// do not talk to a known database.
 live::ClientPreference client_preference(const live::Services& services, const RunPlan& plan);
-// How the file was read and what is ignored in it: for the terminal, before the start.
+// Returns the notice to print before the run: how the file was interpreted, and what is ignored.
 std::string words_before_start(const ComposeTarget& target, const RunPlan& plan);
 
 }  // namespace faultrig

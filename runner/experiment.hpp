@@ -1,11 +1,11 @@
-// From a plan to a complete experiment, in two phases: what the plan leaves open is filled in
-// (resolve/defaults), and whatever cannot be run is refused with its location in the plan
-// (resolve/refusals), before a folder is made or a process started.
+// Turns a plan into a complete experiment, in two phases (resolve/phases.hpp). First, unset values
+// get their defaults. Then anything that cannot be run is rejected with its location in the plan,
+// before a folder is created or a process started.
 //
 // Only resolve_plan probes the environment: it reads the manifest or compose file, surveys remote
 // hosts, and finds the system's programs and their version. resolve_variant reuses its findings.
 //
-// The parts of the run are handed values: none reads a word of the plan again.
+// The components of a run receive parsed values, and none parses the plan again.
 #pragma once
 
 #include <cstdint>
@@ -25,16 +25,18 @@ namespace faultrig {
 
 struct ProbedTarget;
 
+// A validated plan with everything that is needed to run it.
 struct Experiment {
   RunPlan plan;  // with every default filled in and its seed fixed
   TargetManifest manifest;
   WorkloadMaker workload;
   FaultChoice faults;
-  live::ReadyBackend machines;                // of a live run
-  std::optional<ReadySimulation> simulation;  // of a simulated one
-  std::set<std::string> unasked;              // nodes that no client asks
-  std::string command;  // that runs it, without --seed; empty if only its plan does
-  std::string notice;   // for the user, before the first run
+  live::ReadyBackend machines;                // creates the cluster of a live run
+  std::optional<ReadySimulation> simulation;  // set for a simulated run
+  std::set<std::string> unasked;              // nodes that get no client requests
+  // the command line that runs it, without --seed; empty if it needs a plan file
+  std::string command;
+  std::string notice;  // is printed before the first run; may be empty
 
   std::shared_ptr<const ProbedTarget> probed;  // null unless resolve_plan has made it
 };
@@ -43,7 +45,8 @@ struct Experiment {
 // gets neither.
 enum class PlanSource { file, flags };
 
-// `fresh_seed` is used if the plan has no seed. Throws UsageError.
+// Loads the target, fills in the defaults and validates the plan. `fresh_seed` is used if the plan
+// has no seed. Throws UsageError.
 Experiment resolve_plan(RunPlan plan, PlanSource source, std::uint64_t fresh_seed);
 
 // Resolves another plan for the target and backend of `base`, which comes from resolve_plan. It

@@ -9,21 +9,20 @@
 
 namespace faultrig {
 
-// The one way to ask work to end early: a signal, a spent budget, or any other condition.
-//
-// Work polls it often and from several threads at once. Once it is requested, it stays requested.
-
-// The clock for budgets and for how long things took. It is the same in all processes of the host.
+// Returns the monotonic time, for budgets and durations. It is the same in all processes of the
+// host.
 inline std::chrono::nanoseconds machine_time() {
   return std::chrono::steady_clock::now().time_since_epoch();
 }
 
+// A cancellation token. Work polls it often, and from several threads at once. Once it is
+// requested, it stays requested.
 class Cancellation {
  public:
   Cancellation() = default;  // is never requested
   explicit Cancellation(std::function<Stop()> poll) : poll_(std::move(poll)) {}
 
-  // Empty while the work may go on.
+  // Returns why the work should end, or an empty Stop if it may continue.
   Stop reason() const { return poll_ ? poll_() : Stop(); }
   bool is_requested() const { return static_cast<bool>(reason()); }
   bool is_by_signal() const { return reason().cause == StopCause::signal; }
@@ -41,10 +40,8 @@ class Cancellation {
   std::function<Stop()> poll_;
 };
 
-// Ctrl-C and TERM as a question a run may ask, so that it heals before it ends.
-
-// Handlers for SIGINT, SIGTERM and SIGHUP from construction on; the old ones come back at the end.
-// One instance at a time.
+// Turns SIGINT, SIGTERM and SIGHUP into a Cancellation, so that a run can heal its faults before it
+// exits. The destructor restores the previous handlers. Only one instance may exist at a time.
 class Interruption {
  public:
   Interruption();
@@ -52,8 +49,8 @@ class Interruption {
   Interruption(const Interruption&) = delete;
   Interruption& operator=(const Interruption&) = delete;
 
-  // Is requested by the first signal: "interrupted by SIGINT". A second signal ends the process at
-  // once, and the sandbox with it.
+  // Returns a token that the first signal cancels, with a reason such as "interrupted by SIGINT". A
+  // second signal ends the process and its sandbox at once.
   Cancellation cancellation() const;
 };
 

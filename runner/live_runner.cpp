@@ -57,7 +57,7 @@ namespace {
 
 const std::chrono::steady_clock::time_point program_start = std::chrono::steady_clock::now();
 
-// Cancels the run on request, and keeps clients away from the services beside a database.
+// Cancels the run on request, and keeps clients away from the nodes that must get no requests.
 class LiveRunObserver final : public RunObserver {
  public:
   LiveRunObserver(const Cancellation& cancellation, const std::set<std::string>& unasked)
@@ -73,9 +73,9 @@ class LiveRunObserver final : public RunObserver {
   const std::set<std::string>& unasked_;
 };
 
-// A rejected handshake or login is a mistake in the configuration before the first fault. It also
-// stops the run where a system that serves nobody would be reported, since a token or a certificate
-// may have expired.
+// Tells the clients when to treat a rejected handshake or login as a configuration error. That is
+// before the first fault, and in the phases that would blame the system for serving nobody, since a
+// token or a certificate may have expired.
 class ClientSetupWatch final : public RunObserver {
  public:
   explicit ClientSetupWatch(live::ClientRun& clients) : clients_(clients) {}
@@ -104,19 +104,20 @@ class LiveRunner final : public InProcessRunner {
   using InProcessRunner::InProcessRunner;
 
   ExitCode host(const std::function<ExitCode()>& body) override {
-    if (const std::string why = why_too_long(experiment_.plan); !why.empty() && !output_.quiet) {
-      fmt::print(stderr, "warning: {}\n", why);
+    if (const std::string warning = why_too_long(experiment_.plan);
+        !warning.empty() && !output_.quiet) {
+      fmt::print(stderr, "warning: {}\n", warning);
     }
     if (!live::find_backend(experiment_.plan.backend)->is_sandboxed) return body();
     const int code = live::run_in_sandbox([&] { return with_exit_codes(body); });
-    constexpr int killed = 128;
-    if (code <= killed || code == static_cast<int>(ExitCode::interrupted) ||
+    constexpr int signal_base = 128;  // a signal is reported as this plus its number
+    if (code <= signal_base || code == static_cast<int>(ExitCode::interrupted) ||
         code >= static_cast<int>(ExitCode::usage)) {
       return static_cast<ExitCode>(code);
     }
     throw EnvironmentError(
         fmt::format("the control process was killed by signal {}; all that remains of the run is",
-                    code - killed),
+                    code - signal_base),
         fmt::format("what it recorded in {}", output_.runs_folder), 0,
         fmt::format("check it with `{} check {}`", shell_word(output_.program),
                     shell_word(output_.runs_folder + "/latest")));
@@ -125,8 +126,8 @@ class LiveRunner final : public InProcessRunner {
   RunRecord run_unchecked(const LiveTap& tap, const Cancellation& cancellation) {
     const RunFolder folder = RunFolder::create(output_.runs_folder, experiment_.plan.name);
     Workload workload = experiment_.workload();
-    RunRecord record = drive(experiment_, plan_for({.seed = *experiment_.plan.seed}), workload,
-                             folder, cancellation, nullptr, tap);
+    RunRecord record = run_on_cluster(experiment_, plan_for({.seed = *experiment_.plan.seed}),
+                                      workload, folder, cancellation, nullptr, tap);
     tidy_node_data(folder, experiment_.manifest);
     return record;
   }
@@ -135,9 +136,9 @@ class LiveRunner final : public InProcessRunner {
   JudgedRun execute(const RunRequest& request, const RunFolder* stored,
                     const Cancellation& cancellation) override {
     if (stored == nullptr) throw std::logic_error("a live run in this process is always stored");
-    std::optional<Experiment> varied;
-    if (request.plan) varied = resolve_variant(plan_for(request), PlanSource::file, experiment_);
-    const Experiment& experiment = varied ? *varied : experiment_;
+    std::optional<Experiment> variant;
+    if (request.plan) variant = resolve_variant(plan_for(request), PlanSource::file, experiment_);
+    const Experiment& experiment = variant ? *variant : experiment_;
     const RunFolder& folder = *stored;
     const RunPlan plan = plan_for(request);
     Workload workload = experiment.workload();
@@ -145,17 +146,18 @@ class LiveRunner final : public InProcessRunner {
     std::optional<LongRun> long_run;
     if (plan.keep_last.count() > 0) long_run.emplace(plan, workload, folder, output_.quiet);
     const auto clients = std::make_shared<live::ClientRun>();
-    RunRecord record = drive(experiment, plan, workload, folder, cancellation,
-                             long_run ? &*long_run : nullptr, {.clients = clients});
+    RunRecord record = run_on_cluster(experiment, plan, workload, folder, cancellation,
+                                      long_run ? &*long_run : nullptr, {.clients = clients});
     clients->secrets.mask_capture(folder.file("capture.pcapng"));
     if (long_run) long_run->close_logs(record);
     for (const NodeRecord& node : record.nodes) {
-      std::string strange = strange_trace_lines(folder.path(), node.name);
-      if (!strange.empty()) record.warnings.push_back(std::move(strange));
+      std::string warning = strange_trace_lines(folder.path(), node.name);
+      if (!warning.empty()) record.warnings.push_back(std::move(warning));
     }
     note_unread_trace_lines(folder.path(), events, record);
     tidy_node_data(folder, experiment.manifest);
 
+    // Check the history, and rule out anomalies that come from the clients' configuration.
     const auto start = std::chrono::steady_clock::now();
     JudgedRun run = judge_run(std::move(record), history_of_run(folder.path()), workload);
     const Options client =
@@ -184,14 +186,14 @@ class LiveRunner final : public InProcessRunner {
   }
 
   // Sets the cluster up, runs the plan on it and tears it down again.
-  RunRecord drive(const Experiment& experiment, const RunPlan& plan, Workload& workload,
-                  const RunFolder& folder, const Cancellation& cancellation, LongRun* long_run,
-                  const LiveTap& tap) {
+  RunRecord run_on_cluster(const Experiment& experiment, const RunPlan& plan, Workload& workload,
+                           const RunFolder& folder, const Cancellation& cancellation,
+                           LongRun* long_run, const LiveTap& tap) {
     assert_that(tap.clients != nullptr, "a live run has the shared state of its clients");
     const auto start = is_first_run_ ? program_start : std::chrono::steady_clock::now();
     is_first_run_ = false;
-    std::optional<MachineTurn> turn;
-    if (traits().runs_in_vm) turn.emplace();
+    std::optional<MachineTurn> branch_point;
+    if (traits().runs_in_vm) branch_point.emplace();
     live::UndoJournal journal(folder, launcher_);
     const std::filesystem::path programs = live::with_reference_nodes(programs_folder());
     const auto is_cancelled = [&] { return cancellation.is_requested(); };
@@ -199,14 +201,14 @@ class LiveRunner final : public InProcessRunner {
         {plan, experiment.manifest, folder, programs, journal, is_cancelled});
     const live::ClientSetup setup = live::read_clients(experiment.manifest, plan, tap.clients);
     StartedTarget target{experiment.manifest, setup ? setup(folder.file("clients.txt")) : nullptr};
-    // The run's clock includes the start of a compose file's services, which may change the
-    // clients.
+    // The driver is created first, so that the run's clock includes the start of a compose file's
+    // services. That start may replace `target.clients`, so they are looked up on each call.
     const live::ClientMaker clients = [&](const live::ClientPlace& place) {
       return target.clients(place);
     };
     const auto driver = live::make_live_driver(*cluster, plan.timeout,
                                                setup ? clients : live::json_lines_client({}));
-    const Duration set_up = std::chrono::steady_clock::now() - start;
+    const Duration setup_time = std::chrono::steady_clock::now() - start;
     start_services({*cluster, plan, folder, cancellation, tap.clients, output_.quiet}, target);
     const TargetManifest& manifest = target.manifest;
     std::optional<ServiceStartup> startup;
@@ -220,6 +222,7 @@ class LiveRunner final : public InProcessRunner {
       }
     }
 
+    // Choose the observers that only live runs have.
     using Style = ProgressDisplay::Style;
     const Style visible = on_terminal(stderr) ? Style::live : Style::lines;
     ProgressDisplay display(output_.quiet ? Style::none : visible);
@@ -231,7 +234,7 @@ class LiveRunner final : public InProcessRunner {
     if (tap.network != nullptr) *tap.network = cluster.get();
     if (tap.observer != nullptr) observers.push_back(tap.observer);
     MainPhaseCpu cpu;
-    if (live::find_backend(plan.backend)->is_sandboxed && !turn) observers.push_back(&cpu);
+    if (live::find_backend(plan.backend)->is_sandboxed && !branch_point) observers.push_back(&cpu);
     AcknowledgedLeader leader(target.leader_needs_refusals);
     const bool has_role_source = !manifest.leader_log.empty() || !manifest.leader_command.empty();
     if (manifest.leader_event == told_leader_event && !has_role_source)
@@ -244,6 +247,8 @@ class LiveRunner final : public InProcessRunner {
     if (startup) observers.push_back(&*startup);
     const auto invariants = live::watch_sql_invariants(manifest, plan, *cluster);
     if (invariants) observers.push_back(invariants.get());
+
+    // Wrap the cluster, and run the plan on it.
     Cluster& started = startup ? static_cast<Cluster&>(*startup) : *cluster;
     live::OptionalListeners lenient(started);
     const auto counted = std::make_shared<live::CountedRestarts>(
@@ -253,20 +258,23 @@ class LiveRunner final : public InProcessRunner {
     };
     tap.clients->unasked = target.unasked;
     RunContext context{*counted, *driver, &folder};
-    if (turn) observers.push_back(&*turn);
-    const RunPlan& followed = turn ? turn->attach_to(context, experiment) : plan;
+    if (branch_point) observers.push_back(&*branch_point);
+    const RunPlan& effective_plan =
+        branch_point ? branch_point->attach_to(context, experiment) : plan;
     RunRecord record =
-        conduct(followed, manifest, {experiment.faults, workload}, context, observers);
+        conduct(effective_plan, manifest, {experiment.faults, workload}, context, observers);
 
+    // Add what only a live runner knows to the record.
     note_services(manifest, target.unasked, record);
-    if (turn) record.folder = folder_in_machine(record.plan);
+    if (branch_point) record.folder = folder_in_machine(record.plan);
     if (names_program(plan.target) && plan.faults.empty() && record.ready) {
       record.hints.emplace_back(
           "no faults were injected; try --faults partition, or kill, pause, clock and packet");
     }
     std::string note = live::isolation_note(manifest, plan, *tap.clients);
     if (!note.empty()) record.hints.push_back(std::move(note));
-    record.costs.emplace().first_operation = set_up;  // up to time zero of the run
+    record.costs.emplace().first_operation =
+        setup_time;  // `execute` adds the time on the run's clock
     std::vector<std::string> names;
     for (NodeRecord& node : record.nodes) {
       const live::NodeAddress address = cluster->address_of(node.name);

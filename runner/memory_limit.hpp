@@ -1,5 +1,5 @@
-// A bound on the memory that reading a file may take, kept by the kernel: what goes beyond it ends
-// in std::bad_alloc and not in the death of the process, however the memory is used.
+// Measures and limits the memory of this process. The kernel enforces the limit, so any allocation
+// beyond it throws std::bad_alloc instead of getting the process killed.
 #pragma once
 
 #include <sys/resource.h>
@@ -9,18 +9,17 @@
 
 namespace faultrig {
 
-// What the machine, and the container we may be in, can still give without killing somebody.
+// Returns how many more bytes the host, and our container if any, can provide without an OOM kill.
 std::size_t available_memory();
 
-// The most that this process has held at a time so far; 0 where the kernel does not say.
+// Returns this process's peak memory use in bytes, or 0 if the kernel does not report it.
 std::size_t peak_memory();
 
-// What to say when memory has run out: that the process may take no more, if somebody has bounded
-// it, and what can be done.
+// Returns the error message for running out of memory, with the limit, if one is set, and advice.
 std::string words_of_no_memory();
 
-// While it lives, the whole process may take only `bytes` more than it has. Where the kernel does
-// not keep such limits, and under sanitizers, there is none.
+// While this object exists, the whole process may allocate only `bytes` more. It has no effect
+// under sanitizers, or if the kernel does not enforce such limits.
 class MemoryLimit {
  public:
   explicit MemoryLimit(std::size_t bytes);

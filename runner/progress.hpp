@@ -27,10 +27,10 @@ class ProgressDisplay final : public RunObserver {
   bool live_line_ = false;
 };
 
-// The terminal's present width. A line that wraps could not be rewritten.
+// Returns the terminal's current width. A line that wraps could not be rewritten.
 std::size_t progress_columns();
 
-// "main  12.3 s of 30.0 s  ok 6120  failed 31  unknown 4  [partition-leader]"
+// Returns a line like "main  12.3 s of 30.0 s  ok 6120  failed 31  unknown 4  [partition-leader]".
 std::string progress_line(const RunProgress& progress);
 
 }  // namespace faultrig

@@ -1,4 +1,5 @@
-// Reads the logs of the nodes in a run folder, with each line's time on the run's clock.
+// Reads the logs of the nodes in a run folder, with each line's time on the run's clock. The times
+// come from log-times.jsonl (harness/run/node_logs.hpp).
 #pragma once
 
 #include <cstddef>
@@ -15,26 +16,21 @@
 
 namespace faultrig {
 
-// The logs of the nodes in a run folder, with the times of the run.
-
-// At most about `most` lines. Where there are more, what nodes trace most often goes first. Empty
-// for a run whose release kept no times. Damaged lines are passed over. `manifest`: by it lines
-// tell who leads; may be nullptr. Cost: reading the logs; of one longer than 32 MiB only the end is
-// read.
+// Returns up to about `most` lines, dropping the most frequent trace events first, and skipping
+// damaged lines. The result is empty if the run's release recorded no times. `manifest` identifies
+// the lines of leaders, and may be null. Cost: reads up to the last 32 MiB of each log.
 NodeLogs read_node_logs(const std::filesystem::path& run, const TargetManifest* manifest = nullptr,
                         std::size_t most = 20'000);
 
-// That lines of a node's trace are no JSON objects, as a sentence; empty when all are. One that was
-// cut off by a kill is no such line. Looks at the first 32 MiB.
+// Returns a warning if some lines in the first 32 MiB of a node's trace are not JSON objects, and
+// otherwise "". A line that a kill has cut short does not count.
 std::string strange_trace_lines(const std::filesystem::path& run, const NodeName& node);
 
-// When the run's clock was at 0, as time since the Unix epoch. Known of live runs with a capture,
-// whose packets have such times.
+// Returns the Unix time at which the run's clock was 0. It is known only for live runs with a
+// packet capture, whose timestamps are Unix times.
 std::optional<Time> wall_clock_at_zero(const std::filesystem::path& run);
 
-// The lines that nodes wrote during a stored run, each with its time on the run's clock:
-// log-times.jsonl says how long every log was at which time (harness/run/message_log.hpp).
-
+// One log or trace file of a stored run, with its size over time.
 struct StoredLog {
   struct Length {
     std::uint64_t bytes = 0;
@@ -43,21 +39,22 @@ struct StoredLog {
   NodeName node;
   bool is_trace = false;
   std::filesystem::path file;
-  std::vector<Length> lengths;  // never empty; both ascend
+  std::vector<Length> lengths;  // never empty; ascending in both size and time
 };
 
-// Those that the run noted; none for a run whose release kept no times.
+// Returns the logs whose sizes the run has recorded. There are none if its release recorded no
+// times.
 std::vector<StoredLog> logs_of_run(const std::filesystem::path& run);
 
-// From the byte `offset` on, one after the other. A megabyte is in memory at a time.
+// Calls `take` for each line from byte `offset` on. It holds one megabyte in memory at a time.
 void each_line(const StoredLog& log, std::uint64_t offset,
                const std::function<void(std::string_view line, Time at)>& take);
 
 // The name in `"event": "NAME"`, for a line that is not valid JSON; empty if there is none.
 std::string event_named_in(std::string_view line);
 
-// Adds to `record.rules` that they missed a line of a trace, if one names one of `events` and is
-// not valid JSON. A line that a crash cut short does not count: its event never took effect.
+// Records in `record.rules` that the rules missed an event, if a trace line names one of `events`
+// but is not valid JSON. A line that a crash cut short does not count: its event never took effect.
 void note_unread_trace_lines(const std::filesystem::path& run,
                              const std::vector<std::string>& events, RunRecord& record);
 

@@ -1,5 +1,4 @@
-// What the page of a run shows beside its report: what was said in the run, and the logs of its
-// nodes.
+// Loads the messages and the nodes' logs that a run's HTML page shows beside its report.
 #pragma once
 
 #include <filesystem>
@@ -14,37 +13,39 @@
 
 namespace faultrig {
 
-// Must outlive every use of the report that it is lent to.
+// Owns the messages, logs and transcript for a run's page.
 class PageExtras {
  public:
-  // `folder`: of the run; empty where there is none. A simulated run that failed is made again from
-  // its seed, which gives its messages; of a live one they are in its capture, if it has one.
+  // `folder` is the run folder, or empty if there is none. A failed simulation is run again to get
+  // its messages. Those of a live run come from its packet capture, if it has one.
   PageExtras(const Report& report, const std::filesystem::path& folder);
+  // Points the report at this data, which must outlive every use of the report.
   void lend_to(Report& report) const;
 
  private:
   std::optional<MessageLog> messages_;
   NodeLogs logs_;
-  std::optional<Transcript> transcript_;  // only of an invalid run
+  std::optional<Transcript> transcript_;  // set only for an invalid run
 };
 
-// The messages of a live run, out of its capture (capture.pcapng): what nodes and clients that
-// speak JSON lines (harness/node/message.hpp) said to each other over TCP, when it left and when it
-// arrived.
+// Extracts the messages of a live run from its packet capture (capture.pcapng), for nodes and
+// clients that exchange JSON lines over TCP (harness/node/message.hpp).
 //
-// A message left when the packet with its last byte was sent first, and arrived when everything up
-// to there had been delivered. Connections whose beginning is missing, and bytes that are no
-// messages, are left out. Cost: linear in the file, of which at most 512 MiB are read.
+// A message counts as sent when the packet with its last byte was first sent, and as arrived when
+// all bytes up to there were delivered. Connections whose start is missing are skipped, as are
+// bytes that are not messages. Cost: linear in the file, of which at most 512 MiB are read.
 
-// `zero`: the time since the Unix epoch at which the run's clock was at 0. Adds to `log`, which
-// says how far to read. Damaged and foreign captures give what can be read of them.
+// Adds the messages in the bytes of a capture to `log`, up to `log.until()`. `zero` is the Unix
+// time at which the run's clock was 0. Damaged captures and those of other tools are read as far as
+// possible.
 void read_captured_messages(std::string_view capture, Time zero, MessageLog& log);
 
-// By how much the times of a log are late. A request leaves when its operation begins, and a
-// process has one at a time, so the fastest request tells. `operations` in order of invocation.
+// Estimates by how much the log's times are later than the history's. A request is sent when its
+// operation is invoked, and a process has one at a time, so the smallest difference gives the
+// offset. `operations` must be in order of invocation.
 Time lateness_of(const MessageLog& log, std::span<const Operation> operations);
 
-// The capture in the folder of a run, on the run's own clock; nothing where there is none.
+// Returns the messages in a run folder's capture, on the run's clock, or nothing without a capture.
 std::optional<MessageLog> captured_messages(const std::filesystem::path& run, Time until,
                                             std::span<const Operation> operations);
 

@@ -1,5 +1,4 @@
-// From a checked run to what a person gets of it: the files in its folder and the words on the
-// terminal; the same for every backend.
+// Writes the reports of a checked run to its folder and the terminal, for every backend.
 #pragma once
 
 #include <optional>
@@ -14,10 +13,10 @@ namespace faultrig {
 
 // Where runs are stored, how much is printed, and the files that the user names in addition.
 struct OutputOptions {
-  std::string program = "faultrig";  // as it was called, for the commands that come next
+  std::string program = "faultrig";  // how faultrig was invoked, for the commands that it suggests
   std::string runs_folder = "runs";
   bool quiet = false;
-  bool verbose = false;  // the tables and the whole story, before the first screen
+  bool verbose = false;  // also print the tables and the full explanation, before the summary
   bool no_color = false;
   bool ladder = false;  // also print the strongest consistency models that the history satisfies
   std::optional<std::string> junit = {};
@@ -25,22 +24,22 @@ struct OutputOptions {
   bool is_silent = false;  // not even the verdict is printed
 };
 
-// Stores the verdict and then prints it, so that a reader of the output finds the files. A full
-// disk costs the files and not the output. The record gets the release and the cost of reporting.
-// Returns the exit code of the run.
+// Writes the reports and then prints the verdict, so that the files exist by the time it is read.
+// The verdict is printed even if the disk is full. Adds faultrig's version and the time for
+// reporting to the record, and returns the run's exit code.
 ExitCode report_run(JudgedRun& run, const RunFolder& folder, const OutputOptions& options);
 
-// The files of --junit and --html. Throws EnvironmentError.
+// Writes the files that --junit and --html ask for. Throws EnvironmentError.
 void write_named_files(const Report& report, const OutputOptions& options);
 
-// The plan may name its target by a path, which differs from host to host.
+// Returns the target's name, even if the plan gives a path, which would differ between hosts.
 std::string portable_target_name(const RunPlan& plan);
 
-// The strongest promises that the history keeps, whatever the workload is checked by. `model` is
-// that of the workload.
+// Prints the strongest consistency models that the history satisfies, whichever one the run was
+// checked against. `model` is the workload's data model.
 void say_ladder(const History& history, const std::string& model, const RunPlan& plan);
 
-// It borrows from `run`.
+// Returns a report that refers to `run`, which must outlive it.
 inline Report report_of(const JudgedRun& run, ExitCode code = ExitCode::valid) {
   return {&run.record, run.history.operations(), run.judgement.verdicts, run.judgement.validity,
           static_cast<int>(code)};

@@ -16,12 +16,14 @@
 namespace faultrig {
 
 Trial Runner::keep(const Trial& trial) {
-  const RunRequest& first = trial.request;
-  return run({.seed = first.seed, .plan = first.plan, .past = first.past, .is_stored = true}, {});
+  const RunRequest& original = trial.request;
+  return run(
+      {.seed = original.seed, .plan = original.plan, .past = original.past, .is_stored = true}, {});
 }
 
 Trial Runner::present(const Trial& trial) {
   if (trial.request.control_of.empty()) return keep(trial);
+  // A control run is already stored, but has not been printed.
   present_folder(trial, read_file(trial.folder / "story.txt"),
                  std::filesystem::path(output_.runs_folder) / "latest");
   return trial;
@@ -32,7 +34,7 @@ void Runner::present_folder(const Trial& trial, const std::string& text,
   fmt::print("{}", text);
   std::fflush(stdout);
   if (trial.folder.empty()) return;
-  std::error_code ignored;  // the text names the run in any case
+  std::error_code ignored;  // the link is optional, since the text names the run's folder
   std::filesystem::remove(latest, ignored);
   std::filesystem::create_symlink(trial.folder.lexically_relative(latest.parent_path()), latest,
                                   ignored);
@@ -82,12 +84,13 @@ Trial InProcessRunner::run(const RunRequest& request, const Cancellation& cancel
     folder = RunFolder::create(runs, plan_for(request).name);
     trial.folder = folder->path();
   }
-  const Cancellation noted([&] {
+  // The trial counts as cancelled only if the run has seen the request.
+  const Cancellation tracked([&] {
     Stop stop = cancellation.reason();
     if (stop) trial.was_cancelled = true;
     return stop;
   });
-  trial.run = execute(request, folder ? &*folder : nullptr, noted);
+  trial.run = execute(request, folder ? &*folder : nullptr, tracked);
   RunRecord& record = trial.run.record;
   if (record.repeat_with.empty()) record.repeat_with = repeat_command(request, trial.folder);
   trial.result = result_of(trial.run);

@@ -1,6 +1,6 @@
-// A runner answers one question: run this plan, perhaps from that saved moment, and return the
-// result. Seeds, attempts, searches, shrinking, branching, suites and grading all use nothing else,
-// so a backend that implements this interface gets all of them.
+// A runner executes a plan on one backend, possibly from a saved moment of an earlier run, and
+// returns the result. Seeds, attempts, searches, shrinking, branching, suites and grading use
+// nothing else, so a backend that implements this interface gets all of them.
 #pragma once
 
 #include <any>
@@ -31,6 +31,7 @@ struct SharedPast {
 
 struct Trial;
 
+// Describes one run for a Runner to make.
 struct RunRequest {
   std::uint64_t seed = 0;
   std::optional<RunPlan> plan = {};  // complete; replaces the plan of the runner's experiment
@@ -46,7 +47,8 @@ struct RunRequest {
 
   // Is called with a stored run after it is checked and before it is reported.
   std::function<void(Trial&)> before_report = {};
-  // A stored control run lies in a subfolder of this run folder, and its verdict is not printed.
+  // For a control run, the folder of the run that it verifies. It is stored in a subfolder of that,
+  // and its verdict is not printed.
   std::filesystem::path control_of = {};
   // Once a run in a child process has had its planned duration, it ends early only if this is
   // requested too. It may be waiting for a system that will never recover.
@@ -63,10 +65,10 @@ struct Trial {
   // What a cancelled run has recorded is checked too, unless the run was in a VM.
   bool was_cancelled = false;
   std::filesystem::path folder = {};          // empty if the run has left no files
-  std::vector<std::string> request_log = {};  // all that its VM was asked; see SharedPast
+  std::vector<std::string> request_log = {};  // all requests that its VM received; see SharedPast
   std::any backend_state = {};                // for Runner::keep
-  std::vector<Finding> unconfirmed = {};      // taken from the result; see campaign/controls.hpp
-  bool had_known_symptom = false;             // and was cancelled for that
+  std::vector<Finding> unconfirmed = {};      // findings that control runs removed from `result`
+  bool had_known_symptom = false;             // `is_known_symptom` cancelled it
   Duration elapsed{};                         // in real time; only known for a child process
 };
 
@@ -83,7 +85,7 @@ class Runner {
   void set_runs_folder(std::string folder) { output_.runs_folder = std::move(folder); }
 
   virtual BackendTraits traits() const { return traits_of(experiment_.plan.backend); }
-  // How many runs should go on at once unless the user says otherwise.
+  // Returns how many runs to make at once unless the user says otherwise.
   virtual unsigned default_threads() const { return experiment_.plan.check_threads; }
 
   // Calls `body` in a process that is set up for this backend's runs, which may be a child process.
@@ -91,24 +93,26 @@ class Runner {
   // Is called before many runs that differ only in their seeds, which may share some work.
   virtual void prepare_for_seeds(const Cancellation&) {}
 
-  // A deterministic backend and subprocess_runner.hpp allow several calls at once, unless the runs
-  // are stored.
+  // Makes one run and checks it. A deterministic backend and subprocess_runner.hpp allow concurrent
+  // calls, unless the runs are stored.
   virtual Trial run(const RunRequest& request, const Cancellation& cancellation) = 0;
   // Turns a run that was not stored into a stored one. By default it is run again.
   virtual Trial keep(const Trial& trial);
   // Reports a run that has not been reported yet, as a stored run is: it is kept and printed, and
   // the files of --junit and --html describe it.
   virtual Trial present(const Trial& trial);
-  // The stored run that this runner was made for. By default it is run again. With `must_repeat`
-  // it throws if runs here would not begin as that one did.
+  // Returns the Trial of the stored run that this runner was created for, by default by running it
+  // again. With `must_repeat`, throws if that run cannot be reproduced here.
   virtual Trial restore(const StoredRun& stored, bool must_repeat,
                         const Cancellation& cancellation);
 
  protected:
+  // Returns the plan for the request, with its seed set and its varied options drawn.
   RunPlan plan_for(const RunRequest& request) const;
   // The command that repeats a run whose files are in `folder`. Empty if there is none.
   std::string repeat_command(const RunRequest& request, const std::string& folder) const;
-  // The same as `present` for a run whose folder is complete. `latest` is the link to point at it.
+  // Like `present`, for a run whose folder is already complete. Prints `text`, and points the
+  // symlink `latest` at the folder.
   void present_folder(const Trial& trial, const std::string& text,
                       const std::filesystem::path& latest) const;
 
@@ -124,13 +128,15 @@ class InProcessRunner : public Runner {
   Trial run(const RunRequest& request, const Cancellation& cancellation) final;
 
  protected:
-  // `folder` is null unless the run is stored. It gets the plan, the history and the nodes' logs.
+  // Executes and checks the run. `folder` gets the plan, the history and the nodes' logs, and is
+  // null unless the run is stored.
   virtual JudgedRun execute(const RunRequest& request, const RunFolder* folder,
                             const Cancellation& cancellation) = 0;
 };
 
-// The runner of the plan's backend. `runs_at_once` is the least number of runs of a campaign that
-// must fit on this host, or 0 for runs that are all stored. Throws EnvironmentError if they cannot.
+// Creates the runner for the plan's backend. `runs_at_once` is the minimum number of concurrent
+// runs that must fit on this host, or 0 if all runs are stored. Throws EnvironmentError if they do
+// not fit.
 std::unique_ptr<Runner> make_runner(Experiment experiment, OutputOptions output,
                                     int runs_at_once = 0);
 // A runner for the plan of a stored run. Throws UsageError if its backend is not deterministic.

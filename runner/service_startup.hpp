@@ -23,7 +23,7 @@ namespace faultrig {
 
 class ServiceStartup final : public ForwardingCluster, public RunObserver {
  public:
-  // All must outlive it. With `timeout`, each service has that long instead of its `ready.within`.
+  // The arguments must outlive this. `timeout`, if set, replaces each service's `ready.within`.
   ServiceStartup(Cluster& cluster, const TargetManifest& manifest, const RunFolder& folder,
                  std::optional<std::chrono::milliseconds> timeout);
 
@@ -44,7 +44,7 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
     std::optional<LogExpression> awaited_line = {};  // until it has been logged
     bool awaits_bootstrap = false;
     bool is_setting_up = false;
-    std::optional<Time> deadline = {};  // from its start on
+    std::optional<Time> deadline = {};  // for becoming ready; set when it starts
     bool is_ready = false;
     bool is_finished_job = false;
   };
@@ -64,7 +64,7 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
   std::vector<Replica> replicas_;
 };
 
-// Says for each node of an application which service it belongs to, and which services got no
+// Records the service that each node of an application belongs to, and which services got no
 // requests.
 void note_services(const TargetManifest& manifest, const std::set<NodeName>& unasked,
                    RunRecord& record);

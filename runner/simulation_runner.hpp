@@ -14,7 +14,7 @@ std::unique_ptr<Runner> make_simulation_runner(Experiment experiment, OutputOpti
 // programs are not started. Throws UsageError.
 ReadySimulation simulation_of(RunPlan plan);
 
-// The experiment of a simulation that is ready. It has no command that repeats it.
+// Wraps a prepared simulation in an Experiment, whose `command` is empty.
 Experiment experiment_of(ReadySimulation simulation);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// The reports of a stored run, written again when more is known of it than when it ended.
+// Rewrites the reports of a stored run when more has been learned about it.
 #pragma once
 
 #include <filesystem>
@@ -7,10 +7,10 @@
 
 namespace faultrig {
 
-// run.json, story.txt and the page get these sentences, in place of those of an earlier call.
-// Throws EnvironmentError.
+// Adds these sentences to run.json, story.txt and the HTML page, replacing those of an earlier
+// call. Throws EnvironmentError.
 void add_to_reports(const std::filesystem::path& run, const std::vector<std::string>& sentences);
-// Whether a file of that name has been written again so, and is no longer what the run left.
+// Returns whether `add_to_reports` has rewritten this file, so that it differs from the original.
 bool is_told_anew(const std::filesystem::path& run, const std::string& name);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// A run folder read back: the plan that made it, and what it said of itself.
+// Reads what is needed to replay or shrink a stored run: its plan, its target and its outcome.
 #pragma once
 
 #include <filesystem>
@@ -17,37 +17,38 @@ struct StoredRun {
   // The target as the folder's plan.toml names it. `plan.target` says where it is now, except for a
   // run in a VM, whose image keeps the old paths.
   std::string stored_target;
-  std::string version;      // of the faultrig that stored it
+  std::string version;      // the release of faultrig that stored it
   std::string build;        // its build_id(); empty before release 0.4
-  std::string digest;       // empty for a live run, and for one that never came to its end
+  std::string digest;       // empty for a live run, and for one that never finished
   std::string interrupted;  // why it was cut short; empty when it was not
   std::string validity;     // "valid", "invalid" ...; empty when it was not checked
   std::string repeat_with;  // the command that repeats it
 };
 
-// `folder` may be a link such as runs/latest. Throws UsageError when it is no run folder.
-// A target that has moved is looked for, unless `target` says where it is.
+// Reads a run folder, or a link such as runs/latest. Searches for a target that has moved, unless
+// `target` says where it is. Throws UsageError if `folder` is not a run folder.
 StoredRun read_stored_run(const std::string& folder, const std::string& target = "");
 // Throws UsageError for a live run, which cannot be repeated exactly: the message says what can be
 // done instead.
 void expect_simulated(const StoredRun& run);
 
-// Another build of this release counts too, since it may simulate differently.
+// Returns whether another release stored the run. Another build of this release counts too, since
+// it may simulate differently.
 bool is_of_another_release(const StoredRun& run);
-// "it was stored by faultrig 0.3.0, and this is 0.4.0", with the builds if only they differ.
+// Returns "it was stored by faultrig 0.3.0, and this is 0.4.0", with the builds if only they
+// differ.
 std::string both_releases(const StoredRun& run);
 
-// For a run of another release that takes another course here: which one can repeat it, and what
-// can be done with the folder here. Ended by a newline.
+// Returns advice, ending in a newline, for a run that this release simulates differently: which
+// release can reproduce it, and what this one can still do with the folder.
 std::string only_its_release_can(const std::string& what, const StoredRun& run);
 
 // Finds a user's target again after its run folder has moved, as from CI to a laptop. The stored
-// plan names the target by absolute paths. Each is looked up in the copy that a bundle brought, at
-// its old location, and then in the folders above the run, by the longest end of the path that
-// exists there. A wrong match cannot pass unnoticed, since replay compares digests.
+// plan names the target by absolute paths. Each is looked up in a bundle's copy, at its old
+// location, and then in the folders above the run, by the longest suffix of the path that exists
+// there. A wrong match cannot pass unnoticed, since replay compares digests.
 //
 // Cost: a few hundred stat calls at most.
-// Implemented in moved_target.cpp.
 
 // The subfolder of a run in which a bundle keeps the target's files, under their old absolute
 // paths.
@@ -59,7 +60,7 @@ std::string locate_target(const std::string& target, const std::filesystem::path
 
 // The files that such a target names: its manifest or program, and absolute paths among arguments.
 std::vector<std::filesystem::path> paths_in_target(const std::string& target);
-// Where that one path is now; empty if it was not found.
+// Returns where the file `old` is now, or an empty path if it was not found.
 std::filesystem::path locate_file(const std::filesystem::path& old,
                                   const std::filesystem::path& run);
 

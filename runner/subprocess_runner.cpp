@@ -21,8 +21,7 @@
 
 namespace faultrig {
 
-// How busy the host's processors are, from /proc/stat.
-
+// Measures how busy the host's processors are, from /proc/stat.
 class HostLoad {
  public:
   HostLoad() : start_(read_ticks()) {}

@@ -17,10 +17,11 @@ namespace faultrig {
 // another.
 inline constexpr const char* child_output_name = "output.txt";
 
-// `faultrig run --plan FILE` with the program that is running.
+// Returns the command `faultrig run --plan FILE`, for the current executable.
 std::vector<std::string> command_for_plan(const std::filesystem::path& file);
 
-// The one launcher of `faultrig run`. `command` has neither --seed nor --runs.
+// Starts `faultrig run` as a child process. It adds --seed and --runs, which `command` must not
+// have.
 void start_run(ChildProcesses& children, std::size_t number, std::vector<std::string> command,
                std::uint64_t seed, const std::filesystem::path& runs,
                const std::filesystem::path& output = {});
@@ -33,7 +34,7 @@ std::filesystem::path latest_run(const std::filesystem::path& runs);
 std::unique_ptr<Runner> make_subprocess_runner(Experiment experiment, OutputOptions output,
                                                bool waits_for_room);
 
-// All that the child process of this run has printed.
+// Returns everything that the child process of this run has printed.
 std::string output_of(const Trial& trial);
 
 }  // namespace faultrig

@@ -37,9 +37,9 @@ class TranscriptWriter final : public RunObserver {
   SqlSetup written_;
 };
 
-// Reads only the beginning of the file.
+// Returns whether the run folder has a transcript of SQL statements. Reads only its beginning.
 bool has_sql_transcript(const std::filesystem::path& folder);
-// Nothing if the folder has none.
+// Returns the transcript in a run folder, or nothing if there is none.
 std::optional<Transcript> read_transcript(const std::filesystem::path& folder);
 
 }  // namespace faultrig

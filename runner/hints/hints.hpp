@@ -9,7 +9,7 @@ namespace faultrig {
 
 // Names the families of faults that a valid run did not try, unless it has a hint already.
 void add_untried_faults_hint(JudgedRun& run);
-// For a live run that has a planted bug and found nothing: the commands that show the bug.
+// Adds the commands that reveal a planted bug, if a live run with that bug found nothing.
 void add_planted_bug_hint(JudgedRun& run, const TargetManifest& manifest);
 
 // Replaces the hints of a simulated run. Requires `run.record.repeat_with`.

@@ -1,4 +1,9 @@
-// Summarizes what happened in one run, and what many runs have and have not covered.
+// Tracks coverage over many runs: which of a system's events have occurred under which
+// circumstances, such as while a node was down or while clients were waiting.
+//
+// A valid verdict leaves open whether anything interesting happened, which Stateright checks with
+// its "sometimes" properties. Here nobody has to list those: every event that was seen should have
+// coincided with every circumstance that was seen. Cost: a few comparisons for each note.
 #pragma once
 
 #include <array>
@@ -17,29 +22,31 @@
 
 namespace faultrig {
 
-// What was said in a run, in order: events that nodes log, messages and refusals by their types,
-// processes that begin and end. What a search learns from is made of this (behaviour.hpp).
+// A compact log of what happened in a run: the nodes' trace events, the types of their messages and
+// errors, and the starts and exits of their processes. A search derives its coverage from this.
 //
-// Cost: some 10 ns a message. What is said all the time is counted and not kept, so notes take a
-// few kilobytes however long a run is.
+// Cost: about 10 ns for each message. Frequent events are only counted, so the log takes a few
+// kilobytes however long the run is.
 
+// One occurrence of an event, a message or an error on a node.
 struct RunNote {
   static constexpr std::size_t max_numbers = 2;
   static constexpr std::size_t compared_names = 16;
-  Time at{};               // on the run's clock
-  std::uint32_t name = 0;  // its place in RunNotes::names
-  std::uint16_t node = 0;  // from 0
-  std::uint16_t count = 0;
-  std::array<std::int64_t, max_numbers>
-      numbers{};  // the first of its fields that are whole: a term
-  // How each number stands to what the node said last in a field of that name, by the name of what
-  // it said then: two bits each, see comparison().
+  Time at{};                // on the run's clock
+  std::uint32_t name = 0;   // an index into RunNotes::names
+  std::uint16_t node = 0;   // the node's index, from 0
+  std::uint16_t count = 0;  // how many of `numbers` are used
+  // The values of its first integer fields, such as a term.
+  std::array<std::int64_t, max_numbers> numbers{};
+  // How each number compares with the field of the same name in the node's previous note of each
+  // name. Each result takes two bits; see `comparison`.
   std::uint64_t comparisons = 0;
 
   enum class Comparison : std::uint8_t { none, lower, same, higher };
   Comparison comparison(std::size_t number, std::size_t name_before) const {
     return static_cast<Comparison>(comparisons >> place_of(number, name_before) & 3);
   }
+  // Returns the bit offset of a result in `comparisons`.
   static constexpr std::size_t place_of(std::size_t number, std::size_t name_before) {
     return 2 * (name_before * max_numbers + number);
   }
@@ -47,19 +54,21 @@ struct RunNote {
 
 struct RunNotes {
   std::vector<std::string> names;    // "raft.become_leader", "message request_vote", "error 11"
-  std::vector<std::uint64_t> times;  // how often each was said
+  std::vector<std::uint64_t> times;  // how often each name occurred
   std::vector<RunNote> notes;        // ascending in time; the first `max_per_name` of each
 
-  static constexpr std::string_view of_messages = "message ";  // begins their names
+  // the prefix of the names of messages
+  static constexpr std::string_view of_messages = "message ";
   static constexpr std::string_view node_starts = "a node starts", node_ends = "a node ends";
   static constexpr std::uint64_t max_per_name = 400;
-  // Whether every time is noted.
+  // Returns whether `notes` has every occurrence of this name.
   bool is_whole(std::size_t name) const { return times[name] <= max_per_name; }
 };
 
-// The same on every machine.
+// Returns a hash that is the same on every host.
 std::uint64_t hash_of_word(std::string_view word);
 
+// Listens to a run and collects its RunNotes.
 class NoteTaker final : public sim::RunListener {
  public:
   void on_message(Time now, std::size_t from, std::size_t node, const Value& body) override;
@@ -73,12 +82,12 @@ class NoteTaker final : public sim::RunListener {
  private:
   enum class Kind : std::uint8_t { event, message, refusal };
   struct Known {
-    std::string_view literal;  // where it was seen last: most names are literals
+    std::string_view literal;  // its last address, for a fast comparison: most names are literals
     std::string word;
     Kind kind;
   };
   struct NamedNumber {
-    std::uint64_t field = 0;  // by its name
+    std::uint64_t field = 0;  // a hash of the field's name
     std::int64_t number = 0;
   };
   struct Numbers {
@@ -90,44 +99,42 @@ class NoteTaker final : public sim::RunListener {
   void add(Time now, std::size_t node, std::uint32_t name, const Numbers& numbers);
   void compare(const Numbers& numbers, const std::vector<Numbers>& before, RunNote& note) const;
 
-  std::vector<Known> known_;                // as notes_.names
+  std::vector<Known> known_;                // parallel to `notes_.names`
   std::vector<std::vector<Numbers>> last_;  // by node and name
   RunNotes notes_;
 };
 
-// What many runs have shown of a system, and what they never did, in words: which of its events
-// came while a node was down, while clients waited ...
-//
-// "Did it happen?" is what a valid verdict leaves open (Stateright's *sometimes* properties ask
-// it). Nobody has to say what to look for: every event that was seen, and every circumstance that
-// was there, should have met. Cost: a few comparisons a note.
-
-// Something that might have happened and did not, and what makes it likelier.
+// A situation that no run has covered, and the flags that make it more likely.
 struct NeverSeen {
   std::string what;        // "a leader change while a node stood still"
   std::string reached_by;  // "--faults pause"
   friend bool operator==(const NeverSeen&, const NeverSeen&) = default;
 };
 
-// When clients waited long for an answer, ascending.
+// Returns the periods in which clients waited long for a response, in ascending order.
 std::vector<std::pair<Time, Time>> long_waits(std::span<const Operation> operations);
 
+// Counts the runs in which each event coincided with each circumstance.
 class Sightings {
  public:
   // `leader_event` and `expected` are events that the system is known to log; may be empty.
   Sightings(std::string leader_event, std::vector<std::string> expected)
       : leader_event_(std::move(leader_event)), expected_(std::move(expected)) {}
 
+  // Adds one run. `waits` comes from `long_waits`.
   void add(const RunNotes& notes, const std::vector<FaultRecord>& faults,
            const std::vector<std::pair<Time, Time>>& waits);
 
-  // First what never came at all, then what never met though both came often. At most so many.
+  // Returns up to `most` gaps in coverage: first what never occurred, then pairs of an event and a
+  // circumstance that were both frequent but never coincided.
   std::vector<NeverSeen> never(std::size_t most) const;
 
-  // The same as far as the manifest names the event: of all others, one run leaves most apart.
+  // Like `never`, but only for the events that the manifest names. This suits a single run, which
+  // leaves most other pairs uncovered.
   std::vector<NeverSeen> never_of_named(std::size_t most) const;
 
-  // In how many runs, for each family of faults and for clients that wait.
+  // The circumstances are the families of faults, and waiting clients. Counts has a number of runs
+  // for each.
   static constexpr std::size_t circumstance_count = 9;
   using Counts = std::array<std::uint64_t, circumstance_count>;
 
@@ -135,8 +142,8 @@ class Sightings {
   struct Event {
     std::uint64_t runs = 0;
     Counts under{};
-    bool is_whole = true;      // every time was looked at
-    bool takes_a_kill = true;  // it came only when its node started or ended
+    bool is_whole = true;      // every occurrence was examined
+    bool takes_a_kill = true;  // it occurred only when its node started or exited
   };
   static std::string name_of(const std::string& event);
 

@@ -1,10 +1,10 @@
-// Hints: does what a run found look like a pitfall that is known?
+// Guesses which known bug a failure resembles.
 //
-// A signature is what a run shows from outside: which invariants broke and under which
-// circumstances, what clients saw, and which kinds of faults had taken effect before the first of
-// it. The selftest records how often each planted bug showed each feature; a new failure is
-// compared with those records (naive Bayes with one pseudo-count, every bug equally likely
-// beforehand). The bug switch takes no part: a clean target with a real defect gets the same hints.
+// The signature of a run consists of observable features: which invariants were violated and under
+// which circumstances, what clients saw, and which kinds of fault had taken effect before the first
+// violation. The selftest records how often each planted bug showed each feature. A new failure is
+// classified against those records by naive Bayes, with one pseudo-count and a uniform prior. Which
+// bug is enabled is not a feature, so a real defect gets the same hints.
 #pragma once
 
 #include <cstdint>
@@ -18,33 +18,36 @@
 
 namespace faultrig {
 
-// The features of one failing run: "first election-safety", "broke one-vote", "one-vote: restarted
-// between the votes", "linearizable: stale read", "after kill". Sorted, unique.
+// Returns the sorted, distinct features of a failing run, such as "first election-safety", "broke
+// one-vote", "one-vote: restarted between the votes", "linearizable: stale read" or "after kill".
 std::vector<std::string> signature_of(const JudgedRun& run);
 
-// What the runs that found one bug showed.
+// The features of the runs that found one planted bug.
 struct SignatureRecord {
   std::string bug;
   std::uint64_t runs = 0;
-  std::map<std::string, std::uint64_t> features;  // in how many of them
+  std::map<std::string, std::uint64_t> features;  // how many of the runs had each feature
   void add(const std::vector<std::string>& signature);
 };
 
+// How likely it is that a failure comes from this bug.
 struct Likeness {
   std::string bug;
-  double share = 0;  // of the whole likelihood, 0 to 1
+  double share = 0;  // a probability, from 0 to 1
 };
 
-// The likeliest first; empty when there are no records or no feature that any of them has.
+// Ranks the bugs by how well they match the signature, best first. The result is empty if no record
+// has any of its features.
 std::vector<Likeness> compare(const std::vector<std::string>& signature,
                               const std::vector<SignatureRecord>& records);
 
-// The hints worth saying: "This looks like `raft-x` (election safety): ...". A pitfall that takes
-// less than a fifth of the likelihood is none; at most two are named.
+// Returns hints such as "This looks like `raft-x` (election safety): ...", for at most two bugs,
+// each with a probability of at least a fifth.
 std::vector<std::string> hint_words(const std::vector<Likeness>& likely,
                                     const TargetManifest& manifest);
 
-// One line a record; for the file that travels with a target. Throws UsageError.
+// These write and read a target's signature file, which has one line for each record. Reading
+// throws UsageError.
 std::string to_text(const std::vector<SignatureRecord>& records);
 std::vector<SignatureRecord> read_signatures(std::string_view text, const std::string& file);
 

@@ -1,7 +1,7 @@
-// A run of hours in bounded memory and disk. Every `keep_last` a thread checks the history so far
-// and writes what has to stay of it (experiment/sifting.hpp), while the clients go on. That then
-// takes the place of history.jsonl, which is a whole history at every moment. A certain anomaly
-// ends the main phase, with at least `keep_last` before it.
+// Lets a run last for hours in bounded memory and disk space. Every `keep_last`, a thread checks
+// and prunes the history so far (experiment/sifting.hpp) while the clients continue. The result
+// replaces history.jsonl, which is a well-formed history at all times. A certain anomaly ends the
+// main phase, and at least `keep_last` of the history before it is kept.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +21,8 @@
 
 namespace faultrig {
 
-// Counts what happens in each hour of a long run's main phase, and tells it: a line on standard
-// error and in hours.jsonl when the hour is over, and all hours so far in hours.html.
+// Reports statistics for each hour of a long run's main phase. A finished hour gets a line on
+// standard error and in hours.jsonl, and hours.html shows all hours so far.
 
 class HourBook final : public RunObserver {
  public:
@@ -31,11 +31,11 @@ class HourBook final : public RunObserver {
   RunHooks attach(RunParts& parts) override;
   void on_event(const Event& event) override;
   void on_progress(const RunProgress& progress) override;
-  // `state`: how far the checking has come. Throws EnvironmentError.
+  // Writes hours.html. `state` says how far checking has got. Throws EnvironmentError.
   void write_page(const std::string& state);
-  // Tells the hour that has begun. What the disk refuses becomes a warning of the record.
+  // Reports the last, partial hour. A write error becomes a warning in the record.
   void close(const std::string& state, RunRecord& record);
-  // Hours in which clients were served too seldom to show anything, in clauses.
+  // Returns a reason for each hour in which clients were served too rarely to prove anything.
   std::vector<std::string> doubts() const;
 
  private:
@@ -46,30 +46,31 @@ class HourBook final : public RunObserver {
   std::filesystem::path folder_;
   std::string title_;
   bool is_quiet_;
-  const FaultInjector* injector_ = nullptr;  // while the run goes on
-  std::optional<Time> begun_;                // the main phase
+  const FaultInjector* injector_ = nullptr;  // valid during the run
+  std::optional<Time> begun_;                // when the main phase began
   bool has_ended_ = false;
-  std::vector<Hour> hours_ = {Hour()};  // the last one goes on
-  std::int64_t served_second_ = -1;     // the last one that was counted
-  std::size_t earlier_faults_ = 0;      // of the hours that are over
-  std::string lines_;                   // of hours.jsonl
+  std::vector<Hour> hours_ = {Hour()};  // the last one is the current hour
+  std::int64_t served_second_ = -1;     // the last second that was counted as served
+  std::size_t earlier_faults_ = 0;      // the number of faults in the finished hours
+  std::string lines_;                   // the contents of hours.jsonl
 };
 
-// Frees the disk of the old lines in the traces of a long run's nodes.
+// Frees the disk space of old lines in the nodes' traces during a long run.
 //
-// Nodes go on appending meanwhile, so the beginning of a file becomes a hole, and every line keeps
-// its place. When nobody writes any more the hole is taken out, and log-times.jsonl is put right.
-// On a file system without holes the room is freed only then.
+// The nodes keep appending, so it punches a hole at the start of each file, and every line keeps
+// its offset. After the run, the hole is removed and log-times.jsonl is adjusted. On a file system
+// without holes, the space is freed only then.
 
 class TraceCutter {
  public:
   explicit TraceCutter(std::filesystem::path run) : run_(std::move(run)) {}
 
-  // Notes how long the traces are now.
+  // Records the current size of each trace.
   void mark();
-  // Frees what they had at the mark before the last one.
+  // Frees everything that was written before the second-to-last `mark`.
   void cut();
-  // Times of logs before `until` are kept to ten seconds only. Throws EnvironmentError.
+  // Removes the holes, and thins the log times before `until` to one every ten seconds. Throws
+  // EnvironmentError.
   void close(Time until) const;
 
  private:
@@ -84,7 +85,7 @@ class TraceCutter {
 
 class LongRun final : public RunObserver {
  public:
-  // All are borrowed. Requires plan.keep_last and workload.sieve.
+  // The arguments must outlive this. Requires `plan.keep_last` and `workload.sieve`.
   LongRun(const RunPlan& plan, const Workload& workload, const RunFolder& folder, bool is_quiet);
   ~LongRun() override;
   LongRun(const LongRun&) = delete;
@@ -95,7 +96,7 @@ class LongRun final : public RunObserver {
   void on_progress(const RunProgress& progress) override;
   Stop has_seen_enough() override;
   void note_in(RunRecord& record) override;
-  // To be called when nobody writes traces any more. What the disk refuses becomes a warning.
+  // Compacts the traces, after the nodes have stopped. A write error becomes a warning.
   void close_logs(RunRecord& record) const;
 
  private:
@@ -113,12 +114,12 @@ class LongRun final : public RunObserver {
   LineNumbers numbers_;
   HourBook hours_;
   TraceCutter traces_;
-  std::optional<Time> begun_;           // the last sifting, or the main phase
-  std::vector<std::string> meanwhile_;  // lines that came since the thread began
+  std::optional<Time> begun_;           // the start of the last pruning, or of the main phase
+  std::vector<std::string> meanwhile_;  // lines written since the pruning thread started
   DroppedRecord dropped_;
-  Time checked_until_{};  // up to here
+  Time checked_until_{};
   std::string anomaly_;
-  std::optional<EnvironmentError> failure_;  // ends the run with the next line
+  std::optional<EnvironmentError> failure_;  // is thrown when the next line is stored
   std::future<Sifted> sifting_;
 };
 

@@ -8,25 +8,27 @@
 
 namespace faultrig {
 
-// How much programs have worked, and how long they had to wait for a processor, since any moment.
+// The CPU time that programs have used, and the time that they have waited for a processor. Only
+// the difference between two readings is meaningful.
 struct ProgramTime {
   std::chrono::milliseconds worked{};
   std::chrono::milliseconds waited{};
 };
 
-// Both are about all processes below this one, and may take some milliseconds.
+// These measure and kill all descendants of this process. Each may take some milliseconds.
 ProgramTime time_of_programs();
 void end_programs();
 
-// A new word that nobody can guess.
+// Returns a random token of 16 hexadecimal digits.
 std::string new_secret();
 
-// A copy of the folder in the user's cache, whose place and times depend on `name` alone. The
-// folder above it is the caller's as well. Throws EnvironmentError.
+// Copies a submission into the user's cache, and returns the path of the copy. That path and the
+// files' timestamps depend only on `name`, so that VM images are reproducible. The caller may also
+// use the copy's parent folder. Throws EnvironmentError.
 std::filesystem::path keep_for_machines(const std::filesystem::path& folder,
                                         const std::string& name);
 
-// Why no machine that repeats can start here, and what to do; empty when one can.
+// Returns why deterministic VMs cannot start on this host and what to do, or "" if they can.
 std::string what_machines_lack();
 
 }  // namespace faultrig

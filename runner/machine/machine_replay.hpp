@@ -1,5 +1,5 @@
-// `faultrig replay RUN` for a run in a virtual machine: the same seed in the same machine, and
-// whether every file came out as it is stored.
+// `faultrig replay RUN` for a run in a VM. It runs the same seed in the same VM, and compares every
+// file with the stored one.
 #pragma once
 
 #include <filesystem>
@@ -11,26 +11,28 @@
 
 namespace faultrig {
 
-// Whether the run's backend repeats by a machine of its own.
+// Returns whether the run was made in a deterministic VM.
 bool was_in_machine(const StoredRun& run);
 
-// The machine of a stored run: kernel and image are those that it names, where they are still here
-// or can be fetched.
+// Returns the VM configuration for a stored run, with the kernel and the image that it names if
+// they are still cached or can be fetched.
 live::MachineParts machine_of(const StoredRun& stored);
-// The past of a run that goes on from a moment of another one. Empty for other runs.
+// Returns the request log up to the point at which this run branched off another one. It is empty
+// if the run is not a branch.
 live::RequestLog past_in_machine(const std::filesystem::path& run);
-// All that its machine was asked. Throws UsageError where that is not known.
+// Returns all requests that the run's VM received. Throws UsageError if they are not known.
 live::RequestLog request_log_in_vm(const StoredRun& stored, const live::MachineParts& parts);
 
-// What the run depended on and `parts` have otherwise, a line for each; empty when it will repeat.
+// Returns a line for each dependency of the stored run that differs in `parts`, or "" if the run
+// will be reproduced.
 std::string other_ingredients(const StoredRun& stored, const live::MachineParts& parts);
+// Advice on how to get the VM that a run was made in.
 inline constexpr const char* way_to_same_machine =
     "run `faultrig bundle RUN` where the run was made to get its image and kernel; "
     "snapshot.debian.org has every version of QEMU";
 
-// Kernel and image are those that the run names, where they are still here or can be fetched or
-// made again. Where they cannot, the run goes on with today's, and a difference is told with its
-// cause.
+// Replays the run with the kernel and the image that it names. If those cannot be found, fetched or
+// rebuilt, it uses the current ones, and reports that as the cause of any difference.
 ExitCode replay_in_machine(const StoredRun& stored, bool compare, const OutputOptions& output);
 
 }  // namespace faultrig

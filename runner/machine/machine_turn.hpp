@@ -1,9 +1,9 @@
-// Inside a deterministic VM: the moment at which a run can be kept and gone on with in another way,
-// as often as one likes (live/machine/machine.hpp).
+// The branch point of a run, as seen from inside a deterministic VM. The VM stops there for a
+// snapshot, from which any number of branches can continue (live/machine/machine.hpp).
 //
-// From there on the plan may be another one in its seed and its faults. The cluster, the clients
-// and what they have seen stay. Nothing before the moment may depend on whether there will be one:
-// so every run looks for its moment in the same way, and most of them never find it.
+// A branch may have another seed and other faults, but keeps the cluster, the clients and the
+// history so far. Nothing before that point may depend on whether the run will branch, so every run
+// polls for it in the same way, although most never reach it.
 #pragma once
 
 #include <cstdint>
@@ -22,9 +22,9 @@ class MachineTurn final : public RunObserver {
  public:
   MachineTurn();
 
-  // What the run is to use instead of chance and a schedule of its own. Returns the plan that it is
-  // to go by, which lives as long as this: the run waits for no drawn fault after a script took
-  // over.
+  // Installs hooks in `context` through which a branch replaces the random numbers and the schedule
+  // of faults. Returns the plan to run, which lives as long as this object. Its random faults are
+  // cleared if a script takes over, so that the run does not wait for them.
   const RunPlan& attach_to(RunContext& context, const Experiment& begun);
   RunHooks attach(RunParts& parts) override;
   void on_event(const Event& event) override;
@@ -33,13 +33,13 @@ class MachineTurn final : public RunObserver {
  private:
   std::optional<GeneratorPtr> look(Time now, Cluster& cluster);
 
-  std::string repeat_with_;  // from outside
+  std::string repeat_with_;  // the command that repeats the run from outside the VM
   RunPlan followed_;
-  std::int64_t moment_;  // nanoseconds
+  std::int64_t moment_;  // the time of the next branch point, in nanoseconds
   std::int64_t first_answer_ = INT64_MAX;
   RngReseeding reseeding_;
-  std::optional<Roles> unused_;  // no order is executed by the injector of a borrowed schedule
-  std::optional<Experiment> became_;
+  std::optional<Roles> unused_;       // for a branch's nemesis, of which only the schedule is used
+  std::optional<Experiment> became_;  // the experiment of the latest branch, if any
 };
 
 }  // namespace faultrig

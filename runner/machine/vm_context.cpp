@@ -31,9 +31,8 @@
 
 namespace faultrig {
 
-// What of this machine a run takes along into a virtual one: by the words of its plan and manifest.
-
-// Kernel and packages are fetched if they have to be. Throws EnvironmentError.
+// Returns the host's files that the VM's image needs, judging by the commands of the plan and the
+// manifest. Fetches the kernel and packages if necessary. Throws EnvironmentError.
 live::ImageParts machine_files(const Experiment& experiment);
 
 namespace {

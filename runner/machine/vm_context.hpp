@@ -1,5 +1,4 @@
-// The context that every command needs to run in deterministic VMs: the machine for an experiment,
-// and one run in it, from its plan to its folder.
+// Prepares a deterministic VM for an experiment, and executes one run in it.
 #pragma once
 
 #include <chrono>
@@ -13,48 +12,52 @@
 
 namespace faultrig {
 
-// Kernel and image are made or found; `machines`: how many are to run at once. Throws
-// EnvironmentError where they could not start, before anything is.
+// Finds or builds the kernel and the image. `machines` is the number of VMs that will run at once.
+// Throws EnvironmentError if they cannot start. Nothing has been launched at that point.
 live::MachineParts machine_for(const Experiment& experiment, int machines);
 
+// One run to execute in a VM.
 struct MachineTask {
   const live::MachineParts& parts;
-  const RunPlan& plan;  // complete
+  const RunPlan& plan;  // with all defaults filled in
   std::string repeat_with;
-  std::filesystem::path folder;  // exists; becomes the run folder
-  bool tells_ladder = false;
-  // The course of another run up to the moment at which this one leaves it. Empty: this run has
-  // only its own past.
+  std::filesystem::path folder;  // must exist; becomes the run folder
+  bool tells_ladder = false;     // see OutputOptions::ladder
+  // The request log of another run, up to the point at which this one branches off. Empty unless
+  // this run is a branch.
   live::RequestLog past = {};
-  // For a run that is repeated: all that its machine was asked, word for word. Empty: by the above.
+  // For a replay, the exact requests that the VM received. If empty, they are derived from the
+  // fields above.
   live::RequestLog course = {};
 };
 
-// What the run does up to `moment`: the past of whatever begins there.
+// Returns the request log that runs the plan up to `moment`, for branches that start there.
 live::RequestLog past_until(live::MachineMoment moment, const live::MachineParts& parts,
                             const RunPlan& plan, const std::string& repeat_with);
 
 struct MachineOutcome {
   live::MachineEnd end;
-  std::string words;  // what the run printed: its summary, and the story of an anomaly
+  std::string words;  // what the run printed: its summary, and the explanation of an anomaly
   std::string junit;
-  live::RequestLog course;  // all that its machine was asked
+  live::RequestLog course;  // all requests that the VM received
 };
 
-// `errors` is told what the run says on its standard error, `should_stop` asked all the time. The
-// folder also gets machine.json: what the run depends on, its course, and the digest of its
-// history.
+// Executes the run in a VM. `errors` receives its standard error. `should_stop` is polled, and ends
+// the run by returning a reason. The folder also gets machine.json, with the run's dependencies,
+// its request log and the digest of its history.
 MachineOutcome carry_out(const MachineTask& task,
                          const std::function<void(std::string_view)>& errors,
                          const std::function<std::string()>& should_stop);
 
-// Before many runs want to start from it. Throws EnvironmentError where no client is answered.
+// Caches a snapshot of the running cluster before any fault, so that many runs can start from it.
+// Throws EnvironmentError if no client gets a response.
 void keep_healthy_cluster(const live::MachineParts& parts, const RunPlan& plan,
                           const std::function<std::string()>& should_stop);
 
-// How the run calls its folder in its files: it has another number with every run.
+// Returns the fixed name by which a run's files refer to its folder. The real name has a different
+// number for each run.
 std::string folder_in_machine(const RunPlan& plan);
-// What commands in its files say in place of that folder, which does not exist outside.
+// The placeholder for that folder in stored commands, since it does not exist outside the VM.
 inline constexpr const char* own_folder_word = "THIS_FOLDER";
 
 }  // namespace faultrig

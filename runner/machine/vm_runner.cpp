@@ -28,12 +28,9 @@
 
 namespace faultrig {
 
-// What a listener would have heard during a run of which only the folder is left: the events that
-// nodes logged, and the errors that clients got.
-//
-// Times of logs are a tenth of a second late at most. Cost: reading the logs.
-
-// Requires the record and the history of `run`.
+// Replays a finished run to a listener, from its folder: the events that nodes logged, and the
+// errors that clients got. Log times are up to a tenth of a second late. Requires the record and
+// the history of `run`. Cost: reading the logs.
 void replay_logs(const std::filesystem::path& folder, const JudgedRun& run,
                  const TargetManifest& manifest, sim::RunListener& listener);
 

@@ -1,5 +1,5 @@
-// The runner of deterministic VMs. The same `faultrig run` goes on inside the VM, and the files
-// that it leaves there become the run folder here. One seed gives one folder, byte for byte.
+// The runner of deterministic VMs. The same `faultrig run` executes inside the VM, and the files
+// that it leaves there become the run folder here. One seed always gives the same bytes.
 //
 // A run that is not stored has a temporary folder for as long as its Trial exists. Keeping it moves
 // that folder, so no run is made twice.
@@ -18,7 +18,8 @@ std::unique_ptr<Runner> make_vm_runner(Experiment experiment, OutputOptions outp
                                        int runs_at_once);
 std::unique_ptr<Runner> make_vm_runner(const StoredRun& stored, OutputOptions output);
 
-// Prints what the run printed, with the name that its folder has here; or only its verdict.
+// Prints the output of a run in a VM, with the name of its folder on this host. With `is_quiet`,
+// prints only the verdict.
 void say_words(const MachineOutcome& outcome, const RunPlan& plan,
                const std::filesystem::path& folder, bool is_quiet);
 

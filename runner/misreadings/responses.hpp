@@ -25,7 +25,8 @@ struct SuccessResponse {
   std::map<std::string, Value> fields;
 };
 
-// Everything that it is given must outlive it.
+// An invalid run with its responses, which can be checked again under another interpretation of
+// them. The constructor's arguments must outlive it.
 class InvalidRun {
  public:
   InvalidRun(const JudgedRun& run, const Transcript& transcript, const Options& client,
@@ -56,8 +57,9 @@ class InvalidRun {
   std::map<std::string, std::vector<SuccessResponse>> responses_;
 };
 
-// Each of these returns the explanation for the user, or "" if its reading does not fit.
-
+// Each function below tries one interpretation, and returns an explanation for the user if it
+// accounts for the anomaly, or "" if it does not.
+//
 // refusals.cpp: some responses with a 2xx status were not successes.
 std::string explain_by_refusals(const InvalidRun& run);
 std::string explain_by_error_codes(const InvalidRun& run);

@@ -7,22 +7,18 @@
 
 namespace faultrig {
 
-// The first phase of resolving an experiment: unset values get their defaults from the manifest,
-// the backend and the workload.
-
-// Requires plan and manifest; also reads which machines the backend was given, since they say how
-// many nodes there are, unless the experiment has them. `fresh_seed` is used if the plan has none.
-// Throws UsageError for an unknown backend and for what is wrong in the backends' tables.
+// Gives the plan's unset values their defaults from the manifest, the backend and the workload.
+// Requires `plan` and `manifest`. Also reads the backend's hosts, which determine the number of
+// nodes, unless the experiment already has them. `fresh_seed` is used if the plan has no seed.
+// Throws UsageError for an unknown backend or invalid backend options.
 void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed);
 
-// The last phase of resolving an experiment: every word of the complete plan is understood, once
-// and for all who take part in the run, or refused with its place.
-
-// Fills in what the experiment holds beside plan, manifest and machines. Throws UsageError for
-// whatever cannot be.
+// Parses and validates the complete plan, and fills in the rest of the experiment, such as its
+// workload and its faults. Throws UsageError, with a location, for anything that cannot be run.
 void understand(Experiment& experiment);
 
-// The run can be made and checked all the same, so such plans keep working.
+// Warns if the plan expects a verdict from a checker that the run does not have. This is not an
+// error, because the run can still be made and checked.
 void warn_of_unknown_checker(const RunPlan& plan, const WorkloadMaker& workload);
 
 }  // namespace faultrig
