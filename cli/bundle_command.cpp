@@ -19,6 +19,7 @@
 #include "live/machine/work_folder.hpp"
 #include "live/node_commands.hpp"
 #include "runner/machine/machine_replay.hpp"
+#include "runner/moved_target.hpp"
 #include "runner/output.hpp"
 #include "runner/packages.hpp"
 #include "runner/stored_run.hpp"

@@ -16,7 +16,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/toml_reader.hpp"
-#include "harness/run/message_log.hpp"
+#include "harness/run/node_logs.hpp"
 #include "harness/store.hpp"
 #include "live/http/message.hpp"
 #include "reports/html.hpp"

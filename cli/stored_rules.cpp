@@ -20,6 +20,7 @@
 #include "harness/errors.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plain_log_line.hpp"
+#include "harness/run/node_logs.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
 #include "runner/read_logs.hpp"

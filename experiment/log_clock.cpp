@@ -5,7 +5,7 @@
 #include <system_error>
 
 #include "checkers/history/json.hpp"
-#include "harness/run/message_log.hpp"
+#include "harness/run/node_logs.hpp"
 #include "harness/stored_files.hpp"
 
 namespace faultrig {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <span>
-#include <utility>
 
 #include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
@@ -21,29 +20,6 @@ constexpr Duration remote_log_delay = std::chrono::seconds(2);
 // `roles.status` is asked four times a second, so an earlier result may be out of date.
 constexpr Duration min_wait_for_indexes = std::chrono::milliseconds(600);
 constexpr Duration max_wait_for_indexes = std::chrono::seconds(2);
-
-// Such as "entering candidate state" or "no longer leader".
-bool is_about_other_role(const std::string& line) {
-  static const LogExpression denial(
-      R"((?:no longer|not|lost|losing|leaving|was|former|old|previous) (?:an? |the )?)"
-      R"((?:leader|primary)|step(?:s|ped|ping)?[ _-]?down|resign|demot|)"
-      R"((?:leader|primary)\W* ?(?:to|[-=]>) ?\W*(?:follower|candidate|backup|secondary))");
-  static const LogExpression promotion(
-      R"((?:bec[ao]m\w+|elected|promoted to|[-=]>|now) ?(?:an? |the )?(?:leader|primary)\b)");
-  const std::string text = strings::lower_case(line);
-  const auto has = [&](const char* word) { return text.find(word) != std::string::npos; };
-  if (denial.is_in(text) && !promotion.is_in(text)) return true;
-  return (has("candidate") || has("follower")) && !has("lead") && !has("won") && !has("primary");
-}
-
-// Such as "became leader" or "n1 is the leader", when n1 logs it.
-bool is_claim_to_lead(const std::string& line, const NodeName& node) {
-  static const LogExpression claim(
-      R"(\b(?:[Bb]ec[ao]m\w+|[Ww]on|[Ww]ins|I am|I'm|[Ee]lected|[Ee]nter\w+|)"
-      R"([Pp]romoted|(?:to|[-=]>) ?(?:LEADER|[Ll]eader))\b|)"
-      R"((?:^|[^\w ] ?|now )[Ll]ead(?:er|ing) (?:in|at|for|of) )");
-  return claim.is_in(line) || line.find(node + " is ") != line.npos;
-}
 
 }  // namespace
 
@@ -170,150 +146,6 @@ void StatusWatch::note_in(RunRecord& record) {
     record.warnings.emplace_back(
         "only the terms of leaders were checked, because faultrig does not see every restart of "
         "these nodes");
-  }
-}
-
-bool is_about_other_leader(const std::string& line, const NodeName& node,
-                           const std::vector<NodeName>& nodes) {
-  // The leader's name stands next to the word, as in "n3 is the leader" or "elected leader 8e9e".
-  static const LogExpression subject(
-      R"((?<name>[\w-]+) (?:is (?:now )?|became |as )(?:the )?[Ll]eader)");
-  static const LogExpression object(
-      R"([Ll]eader(?:_?[Ii][Dd])?(?: is| to)?[ =:]+"?(?<name>[\w-]+))");
-  static const LogExpression change(
-      R"([Ll]eader(?:ship)?(?: \w+)?:? (?:from )?\S+ (?:to|->|=>) "?(?<name>[\w-]+))");
-  static const LogExpression hearsay(
-      R"(\b(?:[Ff]ollowing|(?:[Bb]ec[ao]me|[Bb]ecoming) (?:a )?[Ff]ollower|)"
-      R"((?:[Ee]lected|[Nn]ew|[Cc]hanged|[Cc]urrent) leader(?: is| from)?[ =:]+[\w.:-]*\d))");
-  for (const LogExpression* pattern : {&change, &subject, &object}) {
-    const std::string name =
-        pattern->fields_in(line).value_or(Value::map({})).string_or("name", "");
-    if (std::ranges::count(nodes, name) > 0) return name != node;
-  }
-  return hearsay.is_in(line);
-}
-
-ElectionWatch::ElectionWatch(const TargetManifest& manifest, const RunPlan& plan)
-    : leader_event_(manifest.has_one_leader_per_term ? manifest.leader_event : ""),
-      ends_run_(plan.stop_on_anomaly && plan.expected_checker.empty()),
-      has_command_(!manifest.leader_command.empty()) {}
-
-RunHooks ElectionWatch::attach(RunParts& parts) {
-  if (leader_event_.empty()) return {};
-  nodes_ = parts.cluster.nodes();
-  driver_ = &parts.driver;
-  injector_ = &parts.injector;
-  // A simulation ends where it always did, so that stored runs still replay.
-  return {.on_trace = true, .has_seen_enough = ends_run_ && !parts.is_simulated};
-}
-
-void ElectionWatch::on_trace(const TraceEvent& event) {
-  if (event.event != leader_event_) return;
-  has_seen_leader_ = true;
-  take(event, event.at.value_or(driver_->now()));
-}
-
-Stop ElectionWatch::has_seen_enough() {
-  return violation_ ? Stop("two nodes led in one term") : Stop();
-}
-
-void ElectionWatch::take(const TraceEvent& event, Time now) {
-  const Value* const term = event.fields.find("term");
-  if (term == nullptr || !term->is_integer() || event.fields.find(guessed_term) != nullptr) return;
-  const Value* const group = event.fields.find("group");
-  const bool is_logged = leader_event_ == told_leader_event;
-  const Claim claim{event.node, now,
-                    is_logged ? event.fields.string_or(leader_line_field, "") : ""};
-  if (partial_term_.empty() && !strings::contains(claim.line, " bytes left out)"))
-    partial_term_ = describe_partial_number(claim.line, term->as_integer());
-  const Claim& first =
-      leaders_.try_emplace({group == nullptr ? Value() : *group, term->as_integer()}, claim)
-          .first->second;
-  const auto& [node, at, line] = first;
-  if (node == event.node) return;
-  const bool is_first_term = std::ranges::none_of(leaders_, [&](const auto& entry) {
-    return entry.first.second < term->as_integer() &&
-           entry.first.first == (group == nullptr ? Value() : *group);
-  });
-  if (is_first_term && is_logged && injector_->records().empty()) {
-    for (const Claim* one : {&first, &claim}) {
-      first_leaders_.insert(one->node);
-      if (!is_claim_to_lead(one->line, one->node)) unclear_claim_ = *one;
-    }
-  }
-  if (violation_ || claim_of_follower_) return;
-  // Two nodes that win an election log the same kind of line.
-  const bool are_alike = line_signature(first.line) == line_signature(claim.line);
-  for (const Claim* one : {&first, &claim}) {
-    if (is_about_other_role(one->line) || (!are_alike && !is_claim_to_lead(one->line, one->node)) ||
-        (is_first_term && is_about_other_leader(one->line, one->node, nodes_))) {
-      claim_of_follower_ = *one;
-      return;
-    }
-  }
-  violation_ = BrokenInvariant{
-      "election-safety",
-      fmt::format("two leaders in term {}{}: {} since {} and {} since {}", term->as_integer(),
-                  group == nullptr ? "" : " of group " + value_words(*group), node, seconds(at),
-                  event.node, seconds(now)),
-      {},
-      now,
-      event.node};
-  const std::string scope = fmt::format("term {}{}", term->as_integer(),
-                                        group == nullptr ? "" : " of group " + value_words(*group));
-  violation_->headline = fmt::format("Two leaders in {}: {} and {}", scope, node, event.node);
-  const std::string without_line =
-      has_command_ ? fmt::format("that `roles.leader_command` printed {}", term->as_integer())
-                   : "that it became leader in " + scope;
-  for (const Claim* one : {&first, &claim}) {
-    violation_->events.push_back(
-        {one->node, one->at, one->line.empty() ? without_line : fmt::format("`{}`", one->line)});
-  }
-}
-
-void ElectionWatch::note_in(RunRecord& record) {
-  record.terms_checked = leaders_.size();
-  if (has_command_ && !leader_event_.empty() && record.main_ended && !has_seen_leader_) {
-    record.warnings.emplace_back(
-        "leaders were not checked: `roles.leader_command` never succeeded on any node");
-  }
-  if (violation_ && !partial_term_.empty()) {
-    if (!record.status) record.status.emplace();
-    record.status->not_checked.push_back("leaders were not checked, because " + partial_term_);
-    return;
-  }
-  if (!claim_of_follower_ && unclear_claim_ && first_leaders_.size() == nodes_.size()) {
-    violation_.reset();
-    if (!has_command_) {
-      claim_of_follower_ = unclear_claim_;
-    } else {
-      if (!record.status) record.status.emplace();
-      record.status->not_checked.emplace_back(
-          "leaders were not checked, because `roles.leader_command` succeeded on every node before "
-          "any fault; it must fail on a follower");
-    }
-  }
-  if (violation_ && has_command_ && leaders_.size() == 1) {
-    if (!record.status) record.status.emplace();
-    record.status->not_checked.push_back(fmt::format(
-        "leaders were not checked, because `roles.leader_command` printed {} on every leader, so "
-        "that may not be a term; have it print the term or nothing",
-        leaders_.begin()->first.second));
-    return;
-  }
-  if (claim_of_follower_) {
-    if (!record.status) record.status.emplace();
-    record.status->not_checked.push_back(fmt::format(
-        "leaders were not checked, because `roles.leader_log` seems to match other nodes too: {} "
-        "logged `{}`",
-        claim_of_follower_->node, claim_of_follower_->line));
-  }
-  if (!violation_) return;
-  std::vector<BrokenInvariant>& broken = record.broken_invariants;
-  if (std::ranges::count(broken, violation_->property, &BrokenInvariant::property) == 0) {
-    const auto is_later = [&](const BrokenInvariant& other) { return other.at > violation_->at; };
-    broken.insert(record.simulation ? broken.end() : std::ranges::find_if(broken, is_later),
-                  *violation_);
   }
 }
 

@@ -9,6 +9,7 @@
 #include "checkers/history/operation.hpp"
 #include "checkers/verdict.hpp"
 #include "harness/run/message_log.hpp"
+#include "harness/run/node_logs.hpp"
 #include "harness/run/run_record.hpp"
 
 namespace faultrig {

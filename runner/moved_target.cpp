@@ -1,4 +1,4 @@
-#include "runner/stored_run.hpp"
+#include "runner/moved_target.hpp"
 
 #include <sys/stat.h>
 #include <unistd.h>

@@ -15,6 +15,7 @@
 #include "harness/node/trace_event.hpp"
 #include "harness/plain_log_line.hpp"
 #include "harness/plan/log_expression.hpp"
+#include "harness/run/node_logs.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_files.hpp"
 

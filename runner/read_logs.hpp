@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/plan/manifest.hpp"
-#include "harness/run/message_log.hpp"
+#include "harness/run/node_logs.hpp"
 #include "harness/run/run_record.hpp"
 
 namespace faultrig {

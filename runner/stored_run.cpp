@@ -9,6 +9,7 @@
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "runner/bundled.hpp"
+#include "runner/moved_target.hpp"
 #include "runner/version.hpp"
 
 namespace faultrig {

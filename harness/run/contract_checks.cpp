@@ -1,4 +1,4 @@
-#include "harness/run/interpreter.hpp"
+#include "harness/run/contract_checks.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

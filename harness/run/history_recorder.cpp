@@ -1,4 +1,4 @@
-#include "harness/run/run_watch.hpp"
+#include "harness/run/history_recorder.hpp"
 
 #include <fmt/format.h>
 

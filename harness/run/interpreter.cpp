@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "checkers/history/invariant.hpp"
+#include "harness/run/contract_checks.hpp"
 #include "harness/run/leader_routing.hpp"
 #include "harness/run/run_record.hpp"
 #include "harness/run/service.hpp"

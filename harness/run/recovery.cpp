@@ -1,4 +1,4 @@
-#include "harness/run/run_record.hpp"
+#include "harness/run/recovery.hpp"
 
 #include <fmt/format.h>
 

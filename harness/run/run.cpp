@@ -15,6 +15,7 @@
 #include "harness/generators/combinators.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/plan/clock_speed.hpp"
+#include "harness/run/contract_checks.hpp"
 #include "harness/run/final_reads.hpp"
 #include "harness/run/interpreter.hpp"
 #include "harness/run/progress_probe.hpp"

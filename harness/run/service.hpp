@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -16,6 +15,7 @@
 #include "checkers/history/operation.hpp"
 #include "harness/client.hpp"
 #include "harness/faults/fault_injector.hpp"
+#include "harness/run/operation_errors.hpp"
 
 namespace faultrig {
 
@@ -78,32 +78,6 @@ std::uint64_t updates_under_faults(const ServiceRecord& service);  // counts onl
 
 Value to_value(const ServiceRecord& service);
 ServiceRecord service_record_from(const Value& stored);
-
-// Classifies the `error` of an operation. In a history, an error begins with a code, as in
-// "timed-out: after 1 s". harness/client.hpp writes these codes.
-
-// The code of an operation that was still in flight when the run stopped.
-inline constexpr std::string_view cut_off_word = "cut off";
-
-// Returns the code that the error begins with, as a view into `error`.
-std::string_view error_word(std::string_view error);
-// Returns why no response arrived, or nothing if the error is not a transport failure.
-std::optional<TransportFailure> transport_failure_of(std::string_view error);
-// Returns whether the node did no work for the client: nothing was sent, the connection broke, or
-// the node said that it cannot serve. Timeouts and responses such as "another value" are not
-// refusals.
-bool is_refusal(std::string_view error);
-// Returns whether this is one of the errors with which Redis and SQL servers refuse all requests.
-bool says_unavailable(std::string_view error);
-// Returns whether the error mentions a session, a token or a login.
-bool mentions_login(std::string_view error);
-// Returns whether a response arrived, but was not what the client expects.
-bool is_unreadable_response(std::string_view error);
-// Returns the error without the code `crash` before an HTTP status, where that code only means that
-// the outcome is unknown.
-std::string_view error_for_users(std::string_view error);
-// Returns the status in an error of the HTTP client, or 0 if it has none.
-int http_status_in(std::string_view error);
 
 // Returns the first of the plan's fault names in `words` (families or kinds) that has not taken
 // effect yet but still may, so that the run should wait for it. Returns "" if there is none. A name

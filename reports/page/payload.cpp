@@ -14,6 +14,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "harness/archives.hpp"
+#include "harness/run/node_logs.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

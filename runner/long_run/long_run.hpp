@@ -4,84 +4,19 @@
 // main phase, and at least `keep_last` of the history before it is kept.
 #pragma once
 
-#include <cstdint>
 #include <filesystem>
 #include <future>
-#include <map>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "checkers/history/event.hpp"
 #include "experiment/sifting.hpp"
-#include "harness/run/run.hpp"
 #include "harness/run/run_observer.hpp"
-#include "reports/hours.hpp"
+#include "runner/long_run/hour_book.hpp"
+#include "runner/long_run/trace_cutter.hpp"
 
 namespace faultrig {
-
-// Reports statistics for each hour of a long run's main phase. A finished hour gets a line on
-// standard error and in hours.jsonl, and hours.html shows all hours so far.
-
-class HourBook final : public RunObserver {
- public:
-  HourBook(const RunFolder& folder, std::string title, bool is_quiet);
-
-  RunHooks attach(RunParts& parts) override;
-  void on_event(const Event& event) override;
-  void on_progress(const RunProgress& progress) override;
-  // Writes hours.html. `state` says how far checking has got. Throws EnvironmentError.
-  void write_page(const std::string& state);
-  // Reports the last, partial hour. A write error becomes a warning in the record.
-  void close(const std::string& state, RunRecord& record);
-  // Returns a reason for each hour in which clients were served too rarely to prove anything.
-  std::vector<std::string> doubts() const;
-
- private:
-  void pass_time(Time now);
-  void measure();
-  void report_hour();
-
-  std::filesystem::path folder_;
-  std::string title_;
-  bool is_quiet_;
-  const FaultInjector* injector_ = nullptr;  // valid during the run
-  std::optional<Time> begun_;                // when the main phase began
-  bool has_ended_ = false;
-  std::vector<Hour> hours_ = {Hour()};  // the last one is the current hour
-  std::int64_t served_second_ = -1;     // the last second that was counted as served
-  std::size_t earlier_faults_ = 0;      // the number of faults in the finished hours
-  std::string lines_;                   // the contents of hours.jsonl
-};
-
-// Frees the disk space of old lines in the nodes' traces during a long run.
-//
-// The nodes keep appending, so it punches a hole at the start of each file, and every line keeps
-// its offset. After the run, the hole is removed and log-times.jsonl is adjusted. On a file system
-// without holes, the space is freed only then.
-
-class TraceCutter {
- public:
-  explicit TraceCutter(std::filesystem::path run) : run_(std::move(run)) {}
-
-  // Records the current size of each trace.
-  void mark();
-  // Frees everything that was written before the second-to-last `mark`.
-  void cut();
-  // Removes the holes, and thins the log times before `until` to one every ten seconds. Throws
-  // EnvironmentError.
-  void close(Time until) const;
-
- private:
-  struct Trace {
-    std::uint64_t marked = 0, marked_before = 0, cut = 0;  // bytes
-  };
-  std::filesystem::path file_of(const std::string& node) const;
-
-  std::filesystem::path run_;
-  std::map<std::string, Trace> traces_;  // by node
-};
 
 class LongRun final : public RunObserver {
  public:

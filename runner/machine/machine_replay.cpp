@@ -18,6 +18,7 @@
 #include "runner/bundled.hpp"
 #include "runner/interruption.hpp"
 #include "runner/machine/vm_runner.hpp"
+#include "runner/moved_target.hpp"
 #include "runner/packages.hpp"
 #include "runner/stored_reports.hpp"
 #include "runner/stored_run.hpp"

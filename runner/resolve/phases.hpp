@@ -1,4 +1,5 @@
-// Two phases of resolving a plan: filling in defaults, and rejecting what cannot be run.
+// The two phases of resolving a plan: filling in defaults (defaults.cpp), and rejecting what cannot
+// be run (validation.cpp).
 #pragma once
 
 #include <cstdint>

@@ -3,6 +3,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/jsonl.hpp"
+#include "harness/run/node_logs.hpp"
 #include "harness/store.hpp"
 #include "runner/long_run/long_run.hpp"
 #include "runner/read_logs.hpp"

@@ -7,6 +7,8 @@
 #include <set>
 
 #include "harness/node/host_wire.hpp"
+#include "harness/run/node_logs.hpp"
+#include "runner/captured_messages.hpp"
 #include "runner/run_messages.hpp"
 
 namespace faultrig {

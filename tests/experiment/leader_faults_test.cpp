@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "experiment/leader_faults.hpp"
 #include "workloads/lua/scripted_workload.hpp"
 
 namespace faultrig {

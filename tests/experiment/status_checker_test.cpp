@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "experiment/election_watch.hpp"
 #include "experiment/log_watch.hpp"
 #include "experiment/membership_outcome.hpp"
 #include "experiment/role_proposals.hpp"

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/generators/basics.hpp"
+#include "harness/run/contract_checks.hpp"
 #include "tests/harness/generators/generator_support.hpp"
 
 namespace faultrig {

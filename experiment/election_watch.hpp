@@ -1,0 +1,61 @@
+// Checks that no two nodes lead in the same term, if the manifest's [roles] captures a term. A
+// system with several replication groups names the group in the field `group`.
+//
+// The verdict is unknown if `leader_log` seems to match followers too. That is the case if the
+// first term already has two leaders and one of their lines seems to be about another node, or if
+// every node seems to lead that term before any fault without clearly saying so.
+//
+// Cost: one lookup and one entry for each election.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/plan/manifest.hpp"
+#include "harness/run/run_observer.hpp"
+
+namespace faultrig {
+
+// Whether a line in which `node` mentions a leader seems to mean one of the other `nodes`.
+bool is_about_other_leader(const std::string& line, const NodeName& node,
+                           const std::vector<NodeName>& nodes);
+
+class ElectionWatch final : public RunObserver {
+ public:
+  ElectionWatch(const TargetManifest& manifest, const RunPlan& plan);
+  RunHooks attach(RunParts& parts) override;
+  void on_trace(const TraceEvent& event) override;
+  Stop has_seen_enough() override;
+  // Call this after the other observers, which may have reported the same violation.
+  void note_in(RunRecord& record) override;
+
+ private:
+  struct Claim {
+    NodeName node;
+    Time at{};
+    std::string line;  // empty unless it is from `leader_log`
+  };
+  void take(const TraceEvent& event, Time now);
+
+  std::string leader_event_;  // empty: nothing is checked
+  bool ends_run_;
+  bool has_command_;  // the leader is found by `roles.leader_command`
+  bool has_seen_leader_ = false;
+  std::vector<NodeName> nodes_;
+  std::map<std::pair<Value, std::int64_t>, Claim> leaders_;  // by group and term
+  std::optional<BrokenInvariant> violation_;                 // the first one
+  std::optional<Claim> claim_of_follower_;
+  const FaultInjector* injector_ = nullptr;
+  // the first term's leaders before any fault, if there are several
+  std::set<NodeName> first_leaders_;
+  std::optional<Claim> unclear_claim_;  // one of their lines that a follower might log too
+  std::string partial_term_;            // see describe_partial_number
+  Driver* driver_ = nullptr;
+};
+
+}  // namespace faultrig
