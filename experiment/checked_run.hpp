@@ -19,7 +19,7 @@ struct JudgedRun {
   RunRecord record;
   History history;
   Judgement judgement;
-  // how well clients were served; set if the main phase ended
+  // How well clients were served; set if the main phase ended.
   std::optional<ServiceRecord> service;
   Figures figures;                       // measurements of a Lua workload
   std::vector<FigureLimit> limits = {};  // the limits that it sets on them

@@ -51,7 +51,7 @@ class ElectionWatch final : public RunObserver {
   std::optional<BrokenInvariant> violation_;                 // the first one
   std::optional<Claim> claim_of_follower_;
   const FaultInjector* injector_ = nullptr;
-  // the first term's leaders before any fault, if there are several
+  // The first term's leaders before any fault, if there are several.
   std::set<NodeName> first_leaders_;
   std::optional<Claim> unclear_claim_;  // one of their lines that a follower might log too
   std::string partial_term_;            // see describe_partial_number

@@ -30,7 +30,7 @@ class LineNumbers {
 
 // The result of checking and pruning a history.
 struct Sifted {
-  // describes a certain anomaly; if set, nothing is dropped and `text` is empty
+  // Describes a certain anomaly; if set, nothing is dropped and `text` is empty.
   std::string anomaly;
   std::string text;                 // the lines that are kept
   LineNumbers numbers;              // numbers the lines that are appended to them

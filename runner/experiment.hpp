@@ -34,7 +34,7 @@ struct Experiment {
   live::ReadyBackend machines;                // creates the cluster of a live run
   std::optional<ReadySimulation> simulation;  // set for a simulated run
   std::set<std::string> unasked;              // nodes that get no client requests
-  // the command line that runs it, without --seed; empty if it needs a plan file
+  // The command line that runs it, without --seed; empty if it needs a plan file.
   std::string command;
   std::string notice;  // is printed before the first run; may be empty
 

@@ -67,7 +67,7 @@ struct BrokenInvariant {
   Time at{};
   NodeName node;           // the node whose step revealed it
   std::uint64_t step = 0;  // the number of that step in a simulation
-  // it concerns a response to a client, so it is a symptom, not a cause
+  // It concerns a response to a client, so it is a symptom, not a cause.
   bool is_about_answer = false;
   // If two events conflict: a plain summary, and the events in order. Otherwise both are empty.
   struct LoggedEvent {
@@ -154,7 +154,7 @@ struct DroppedRecord {
 
 // faultrig's own overhead for a run, as measured by the runner.
 struct RunCosts {
-  // the time from the program's start to the first request
+  // The time from the program's start to the first request.
   std::optional<Duration> first_operation;
   std::int64_t operations = 0;  // how many were checked
   Duration judging{};           // the time spent checking

@@ -64,7 +64,7 @@ class RunWatch {
   Time next_clocks_{}, next_reading_{};
   std::size_t seen_records_ = 0;        // how many of the injector's records have been examined
   std::vector<std::size_t> of_clocks_;  // the indices of the clock faults among them
-  // how many had begun and ended when last polled
+  // How many had begun and ended when last polled.
   std::pair<std::size_t, std::size_t> clock_faults_;
   std::map<NodeName, NodeState> last_state_;
   std::int64_t ok_ = 0;

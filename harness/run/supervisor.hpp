@@ -115,7 +115,7 @@ class Supervisor final : public ForwardingCluster,
     bool is_disk_failing = false;
     std::optional<Time> last_exit;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded
-    // the size of members.txt when the latest change was requested
+    // The size of members.txt when the latest change was requested.
     std::uint64_t member_log_read = 0;
     std::optional<MemberChange> pending_change;
     FaultExposure faults;

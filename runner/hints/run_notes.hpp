@@ -45,7 +45,7 @@ struct RunNotes {
   std::vector<std::uint64_t> times;  // how often each name occurred
   std::vector<RunNote> notes;        // ascending in time; the first `max_per_name` of each
 
-  // the prefix of the names of messages
+  // The prefix of the names of messages.
   static constexpr std::string_view of_messages = "message ";
   static constexpr std::string_view node_starts = "a node starts", node_ends = "a node ends";
   static constexpr std::uint64_t max_per_name = 400;
