@@ -1,5 +1,5 @@
-// Records how long the nodes' logs and traces are as a run goes on. Each line can then be given a
-// time on the run's own clock, whatever the nodes write and whatever their clocks show.
+// Records the sizes of the nodes' logs and traces during a run. Each line can then be given a time
+// on the run's own clock, whatever the nodes write and whatever their clocks show.
 //
 // Cost: a system call for each file, ten times a second.
 #pragma once
@@ -19,8 +19,9 @@ class LogClock final : public RunObserver {
   // Relates the run's clock to the wall clock, which captured packets use. Call it right after the
   // constructor, since it takes the wall time from the file that the constructor has created.
   void note_wall_clock(Time now);
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
-  // If the disk is full, the recording stops and the run continues.
+  RunHooks attach(RunParts& parts) override;
+  Stop on_tick() override;
+  // Records the current sizes. If the disk is full, the recording stops and the run continues.
   void look(Time now);
 
  private:
@@ -36,6 +37,7 @@ class LogClock final : public RunObserver {
   LineFile lines_;
   bool is_broken_ = false;
   Time next_look_{};  // on the clock of the run
+  Driver* driver_ = nullptr;
 };
 
 }  // namespace faultrig

@@ -11,6 +11,7 @@
 #include "checkers/strings.hpp"
 #include "harness/crash/error_lines.hpp"
 #include "harness/cut_line.hpp"
+#include "harness/errors.hpp"
 #include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
 #include "nemesis/triggers.hpp"
@@ -85,6 +86,7 @@ LogWatch::LogWatch(const TargetManifest& manifest)
 }
 
 void LogWatch::serve_triggers(const std::vector<std::string>& triggers) {
+  assert_that(driver_ == nullptr, "triggers are set before the log watch is attached");
   for (const std::string& name : triggers) {
     interval_ = std::chrono::milliseconds(5);
     if (name.starts_with(log_trigger_prefix)) {
@@ -93,24 +95,29 @@ void LogWatch::serve_triggers(const std::vector<std::string>& triggers) {
   }
 }
 
-void LogWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
-  if (!awaits_bootstrap_ && !ready_ && !leader_ && !position_ && !line_ && events_.empty()) return;
+RunHooks LogWatch::attach(RunParts& parts) {
+  driver_ = &parts.driver;
+  checks_readiness_ = ready_ || awaits_bootstrap_;
+  if (!checks_readiness_ && !leader_ && !position_ && !line_ && events_.empty()) return {};
+  assert_that(parts.folder != nullptr, "logs are read from a run folder");
   for (const NodeName& node : parts.cluster.nodes()) {
     logs_[node].file = parts.folder->node(node) / "log.txt";
   }
   first_node_ = parts.cluster.nodes().front();
-  if (ready_ || awaits_bootstrap_) {
-    parts.not_ready = [this, &driver = parts.driver] {
-      look(driver.now());
-      return missing();
-    };
-  }
-  tell_ = parts.on_trace;
-  callbacks.should_stop.join([this, &driver = parts.driver] {
-    const Time now = driver.now();
-    if (now >= next_look_) look(now);
-    return std::string();
-  });
+  tell_ = [&observers = parts.observers](const TraceEvent& event) { observers.on_trace(event); };
+  return {.on_tick = true};
+}
+
+Stop LogWatch::on_tick() {
+  const Time now = driver_->now();
+  if (now >= next_look_) look(now);
+  return {};
+}
+
+std::optional<AwaitedNode> LogWatch::unready_node() {
+  if (!checks_readiness_) return std::nullopt;
+  look(driver_->now());
+  return missing();
 }
 
 std::optional<AwaitedNode> LogWatch::missing() const {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <span>
-#include <utility>
 
 #include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
@@ -22,29 +21,6 @@ constexpr Duration remote_log_delay = std::chrono::seconds(2);
 constexpr Duration min_wait_for_indexes = std::chrono::milliseconds(600);
 constexpr Duration max_wait_for_indexes = std::chrono::seconds(2);
 
-// Such as "entering candidate state" or "no longer leader".
-bool is_about_other_role(const std::string& line) {
-  static const LogExpression denial(
-      R"((?:no longer|not|lost|losing|leaving|was|former|old|previous) (?:an? |the )?)"
-      R"((?:leader|primary)|step(?:s|ped|ping)?[ _-]?down|resign|demot|)"
-      R"((?:leader|primary)\W* ?(?:to|[-=]>) ?\W*(?:follower|candidate|backup|secondary))");
-  static const LogExpression promotion(
-      R"((?:bec[ao]m\w+|elected|promoted to|[-=]>|now) ?(?:an? |the )?(?:leader|primary)\b)");
-  const std::string text = strings::lower_case(line);
-  const auto has = [&](const char* word) { return text.find(word) != std::string::npos; };
-  if (denial.is_in(text) && !promotion.is_in(text)) return true;
-  return (has("candidate") || has("follower")) && !has("lead") && !has("won") && !has("primary");
-}
-
-// Such as "became leader" or "n1 is the leader", when n1 logs it.
-bool is_claim_to_lead(const std::string& line, const NodeName& node) {
-  static const LogExpression claim(
-      R"(\b(?:[Bb]ec[ao]m\w+|[Ww]on|[Ww]ins|I am|I'm|[Ee]lected|[Ee]nter\w+|)"
-      R"([Pp]romoted|(?:to|[-=]>) ?(?:LEADER|[Ll]eader))\b|)"
-      R"((?:^|[^\w ] ?|now )[Ll]ead(?:er|ing) (?:in|at|for|of) )");
-  return claim.is_in(line) || line.find(node + " is ") != line.npos;
-}
-
 }  // namespace
 
 StatusWatch::StatusWatch(Cluster& cluster, Driver& driver, LogWatch& logs,
@@ -58,9 +34,9 @@ StatusWatch::StatusWatch(Cluster& cluster, Driver& driver, LogWatch& logs,
                        !traits_of(plan.backend).uses_remote_hosts),
       has_unseen_restarts_(!manifest.units.empty() || traits_of(plan.backend).runs_on_kubernetes) {}
 
-void StatusWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
+RunHooks StatusWatch::attach(RunParts& parts) {
   is_active_ = !parts.is_simulated && parts.folder != nullptr && checker_.has_sources();
-  if (!is_active_) return;
+  if (!is_active_) return {};
   logs_.on_line([this, supervisor = parts.supervisor, liars = parts.liars](
                     const NodeName& node, const std::string& line) {
     // Damaged data may spread to any node.
@@ -69,18 +45,29 @@ void StatusWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
     checker_.note_sole_voter(nodes().size() <= leaving_.size() + 1);
     checker_.take(node, line, driver_.now());
   });
-  parts.on_event.join(
-      [this, &codec = parts.codec](const Event& event) { note_write(event, codec); });
-  callbacks.should_stop.join([this, &injector = parts.injector] {
-    count_running_time(injector.records());
-    return std::string();
-  });
-  if (ends_run_) {
-    callbacks.has_seen_enough.join([this] {
-      return std::string(checker_.violations().empty() ? "" : "the nodes logged a violation");
-    });
-  }
-  await_equal_indexes(parts);
+  codec_ = &parts.codec;
+  injector_ = &parts.injector;
+  RunHooks hooks{.on_event = true, .on_tick = true, .has_seen_enough = ends_run_};
+  if (checker_.reads_states()) hooks.settle_timeout = max_wait_for_indexes;
+  return hooks;
+}
+
+void StatusWatch::on_event(const Event& event) { note_write(event, *codec_); }
+
+Stop StatusWatch::on_tick() {
+  count_running_time(injector_->records());
+  return {};
+}
+
+Stop StatusWatch::has_seen_enough() {
+  return checker_.violations().empty() ? Stop() : Stop("the nodes logged a violation");
+}
+
+bool StatusWatch::has_settled(Duration waited) {
+  std::set<std::optional<std::int64_t>> indexes;
+  for (const NodeName& node : running_) indexes.insert(checker_.index_of(node));
+  const bool is_fresh = !checker_.has_query() || waited >= min_wait_for_indexes;
+  return (indexes.size() <= 1 && is_fresh) || waited >= max_wait_for_indexes;
 }
 
 void StatusWatch::note_write(const Event& event, const ClientCodec& codec) {
@@ -94,22 +81,6 @@ void StatusWatch::note_write(const Event& event, const ClientCodec& codec) {
   }
   const auto sent = writes_.extract(event.process);
   if (!sent.empty() && event.type == EventType::ok) checker_.note_write(event.node, sent.mapped());
-}
-
-void StatusWatch::await_equal_indexes(RunParts& parts) {
-  if (!checker_.reads_states()) return;
-  const Duration other_rest = parts.at_rest ? parts.rest : Duration{};
-  parts.rest = std::max(other_rest, max_wait_for_indexes);
-  parts.has_settled = [this, other_rest, others = parts.has_settled] {
-    if (!rest_began_) rest_began_ = driver_.now();
-    const Duration waited = driver_.now() - *rest_began_;
-    std::set<std::optional<std::int64_t>> indexes;
-    for (const NodeName& node : running_) indexes.insert(checker_.index_of(node));
-    const bool is_fresh = !checker_.has_query() || waited >= min_wait_for_indexes;
-    return ((others && others()) || waited >= other_rest) &&
-           ((indexes.size() <= 1 && is_fresh) || waited >= max_wait_for_indexes);
-  };
-  parts.at_rest.join([] {});  // the run rests only if somebody waits for the end of it
 }
 
 // A late look counts as a punctual one, because the node may have been starved just as we were.
@@ -175,145 +146,6 @@ void StatusWatch::note_in(RunRecord& record) {
     record.warnings.emplace_back(
         "only the terms of leaders were checked, because faultrig does not see every restart of "
         "these nodes");
-  }
-}
-
-bool is_about_other_leader(const std::string& line, const NodeName& node,
-                           const std::vector<NodeName>& nodes) {
-  // The leader's name stands next to the word, as in "n3 is the leader" or "elected leader 8e9e".
-  static const LogExpression subject(
-      R"((?<name>[\w-]+) (?:is (?:now )?|became |as )(?:the )?[Ll]eader)");
-  static const LogExpression object(
-      R"([Ll]eader(?:_?[Ii][Dd])?(?: is| to)?[ =:]+"?(?<name>[\w-]+))");
-  static const LogExpression change(
-      R"([Ll]eader(?:ship)?(?: \w+)?:? (?:from )?\S+ (?:to|->|=>) "?(?<name>[\w-]+))");
-  static const LogExpression hearsay(
-      R"(\b(?:[Ff]ollowing|(?:[Bb]ec[ao]me|[Bb]ecoming) (?:a )?[Ff]ollower|)"
-      R"((?:[Ee]lected|[Nn]ew|[Cc]hanged|[Cc]urrent) leader(?: is| from)?[ =:]+[\w.:-]*\d))");
-  for (const LogExpression* pattern : {&change, &subject, &object}) {
-    const std::string name =
-        pattern->fields_in(line).value_or(Value::map({})).string_or("name", "");
-    if (std::ranges::count(nodes, name) > 0) return name != node;
-  }
-  return hearsay.is_in(line);
-}
-
-ElectionWatch::ElectionWatch(const TargetManifest& manifest, const RunPlan& plan)
-    : leader_event_(manifest.has_one_leader_per_term ? manifest.leader_event : ""),
-      ends_run_(plan.stop_on_anomaly && plan.expected_checker.empty()),
-      has_command_(!manifest.leader_command.empty()) {}
-
-void ElectionWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
-  if (leader_event_.empty()) return;
-  nodes_ = parts.cluster.nodes();
-  injector_ = &parts.injector;
-  parts.on_trace.join([this, &driver = parts.driver](const TraceEvent& event) {
-    has_seen_leader_ = has_seen_leader_ || event.event == leader_event_;
-    if (event.event == leader_event_) take(event, event.at.value_or(driver.now()));
-  });
-  // A simulation ends where it always did, so that stored runs still replay.
-  if (!ends_run_ || parts.is_simulated) return;
-  callbacks.has_seen_enough.join(
-      [this] { return std::string(violation_ ? "two nodes led in one term" : ""); });
-}
-
-void ElectionWatch::take(const TraceEvent& event, Time now) {
-  const Value* const term = event.fields.find("term");
-  if (term == nullptr || !term->is_integer() || event.fields.find(guessed_term) != nullptr) return;
-  const Value* const group = event.fields.find("group");
-  const bool is_logged = leader_event_ == told_leader_event;
-  const Claim claim{event.node, now,
-                    is_logged ? event.fields.string_or(leader_line_field, "") : ""};
-  if (partial_term_.empty() && !strings::contains(claim.line, " bytes left out)"))
-    partial_term_ = describe_partial_number(claim.line, term->as_integer());
-  const Claim& first =
-      leaders_.try_emplace({group == nullptr ? Value() : *group, term->as_integer()}, claim)
-          .first->second;
-  const auto& [node, at, line] = first;
-  if (node == event.node) return;
-  const bool is_first_term = std::ranges::none_of(leaders_, [&](const auto& entry) {
-    return entry.first.second < term->as_integer() &&
-           entry.first.first == (group == nullptr ? Value() : *group);
-  });
-  if (is_first_term && is_logged && injector_->records().empty()) {
-    for (const Claim* one : {&first, &claim}) {
-      first_leaders_.insert(one->node);
-      if (!is_claim_to_lead(one->line, one->node)) unclear_claim_ = *one;
-    }
-  }
-  if (violation_ || claim_of_follower_) return;
-  // Two nodes that win an election log the same kind of line.
-  const bool are_alike = line_signature(first.line) == line_signature(claim.line);
-  for (const Claim* one : {&first, &claim}) {
-    if (is_about_other_role(one->line) || (!are_alike && !is_claim_to_lead(one->line, one->node)) ||
-        (is_first_term && is_about_other_leader(one->line, one->node, nodes_))) {
-      claim_of_follower_ = *one;
-      return;
-    }
-  }
-  violation_ = BrokenInvariant{
-      "election-safety",
-      fmt::format("two leaders in term {}{}: {} since {} and {} since {}", term->as_integer(),
-                  group == nullptr ? "" : " of group " + value_words(*group), node, seconds(at),
-                  event.node, seconds(now)),
-      {},
-      now,
-      event.node};
-  const std::string scope = fmt::format("term {}{}", term->as_integer(),
-                                        group == nullptr ? "" : " of group " + value_words(*group));
-  violation_->headline = fmt::format("Two leaders in {}: {} and {}", scope, node, event.node);
-  const std::string without_line =
-      has_command_ ? fmt::format("that `roles.leader_command` printed {}", term->as_integer())
-                   : "that it became leader in " + scope;
-  for (const Claim* one : {&first, &claim}) {
-    violation_->events.push_back(
-        {one->node, one->at, one->line.empty() ? without_line : fmt::format("`{}`", one->line)});
-  }
-}
-
-void ElectionWatch::note_in(RunRecord& record) {
-  record.terms_checked = leaders_.size();
-  if (has_command_ && !leader_event_.empty() && record.main_ended && !has_seen_leader_) {
-    record.warnings.emplace_back(
-        "leaders were not checked: `roles.leader_command` never succeeded on any node");
-  }
-  if (violation_ && !partial_term_.empty()) {
-    if (!record.status) record.status.emplace();
-    record.status->not_checked.push_back("leaders were not checked, because " + partial_term_);
-    return;
-  }
-  if (!claim_of_follower_ && unclear_claim_ && first_leaders_.size() == nodes_.size()) {
-    violation_.reset();
-    if (!has_command_) {
-      claim_of_follower_ = unclear_claim_;
-    } else {
-      if (!record.status) record.status.emplace();
-      record.status->not_checked.emplace_back(
-          "leaders were not checked, because `roles.leader_command` succeeded on every node before "
-          "any fault; it must fail on a follower");
-    }
-  }
-  if (violation_ && has_command_ && leaders_.size() == 1) {
-    if (!record.status) record.status.emplace();
-    record.status->not_checked.push_back(fmt::format(
-        "leaders were not checked, because `roles.leader_command` printed {} on every leader, so "
-        "that may not be a term; have it print the term or nothing",
-        leaders_.begin()->first.second));
-    return;
-  }
-  if (claim_of_follower_) {
-    if (!record.status) record.status.emplace();
-    record.status->not_checked.push_back(fmt::format(
-        "leaders were not checked, because `roles.leader_log` seems to match other nodes too: {} "
-        "logged `{}`",
-        claim_of_follower_->node, claim_of_follower_->line));
-  }
-  if (!violation_) return;
-  std::vector<BrokenInvariant>& broken = record.broken_invariants;
-  if (std::ranges::count(broken, violation_->property, &BrokenInvariant::property) == 0) {
-    const auto is_later = [&](const BrokenInvariant& other) { return other.at > violation_->at; };
-    broken.insert(record.simulation ? broken.end() : std::ranges::find_if(broken, is_later),
-                  *violation_);
   }
 }
 

@@ -1,12 +1,10 @@
 // Watches what nodes log about their terms, votes and states during a live run.
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "experiment/log_watch.hpp"
@@ -22,15 +20,18 @@ namespace faultrig {
 // replicas a moment to reach the same index, so that their final states are compared.
 //
 // Cost: a pass over the recent faults ten times a second.
-
 class StatusWatch final : public ForwardingCluster, public MemberControl, public RunObserver {
  public:
-  // All must outlive this.
+  // The arguments must outlive this.
   StatusWatch(Cluster& cluster, Driver& driver, LogWatch& logs, const TargetManifest& manifest,
               const RunPlan& plan);
 
-  // Call this before LogWatch::follow.
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  // Must be attached before the LogWatch, to whose lines it subscribes.
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
+  Stop on_tick() override;
+  Stop has_seen_enough() override;
+  bool has_settled(Duration waited) override;
   void note_in(RunRecord& record) override;
 
   ClusterControls controls() override {
@@ -49,7 +50,6 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
  private:
   void note_write(const Event& event, const ClientCodec& codec);
   void count_running_time(const std::vector<FaultRecord>& faults);
-  void await_equal_indexes(RunParts& parts);
 
   Driver& driver_;
   LogWatch& logs_;
@@ -61,49 +61,9 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
   std::set<NodeName> running_, leaving_, joining_;
   std::map<ProcessId, Time> writes_;  // in flight, and when they were sent
   Time last_count_{};
-  std::size_t ended_faults_ = 0;  // so many of the first records have ended
-  std::optional<Time> rest_began_;
-};
-
-// Whether a line in which `node` mentions a leader seems to mean one of the other `nodes`.
-bool is_about_other_leader(const std::string& line, const NodeName& node,
-                           const std::vector<NodeName>& nodes);
-
-// Checks that no two nodes lead in the same term, wherever the manifest's [roles] captures a term.
-// A system with several replication groups names the group in the field `group`. If the first term
-// already has two leaders and one of their lines seems to be about another node, `leader_log`
-// matches followers too, and the verdict is unknown. So it is if every node seems to lead that term
-// before any fault, unless each says so in plain words.
-//
-// Cost: one lookup and one entry for each election.
-
-class ElectionWatch final : public RunObserver {
- public:
-  ElectionWatch(const TargetManifest& manifest, const RunPlan& plan);
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
-  // Call this after the other observers, which may have reported the same violation.
-  void note_in(RunRecord& record) override;
-
- private:
-  struct Claim {
-    NodeName node;
-    Time at{};
-    std::string line;  // empty unless it is from `leader_log`
-  };
-  void take(const TraceEvent& event, Time now);
-
-  std::string leader_event_;  // empty: nothing is checked
-  bool ends_run_;
-  bool has_command_;  // the leader is found by `roles.leader_command`
-  bool has_seen_leader_ = false;
-  std::vector<NodeName> nodes_;
-  std::map<std::pair<Value, std::int64_t>, Claim> leaders_;  // by group and term
-  std::optional<BrokenInvariant> violation_;                 // the first one
-  std::optional<Claim> claim_of_follower_;
+  std::size_t ended_faults_ = 0;  // the fault records before this index have all ended
+  const ClientCodec* codec_ = nullptr;
   const FaultInjector* injector_ = nullptr;
-  std::set<NodeName> first_leaders_;    // of the first term, before any fault, if it has several
-  std::optional<Claim> unclear_claim_;  // one of theirs that a follower might make too
-  std::string partial_term_;            // see describe_partial_number
 };
 
 }  // namespace faultrig

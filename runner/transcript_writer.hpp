@@ -21,11 +21,11 @@ class TranscriptWriter final : public RunObserver {
   // A long run gets no transcript, which would outgrow the history that it keeps.
   TranscriptWriter(live::ClientRun& clients, const RunPlan& plan)
       : clients_(clients), is_wanted_(plan.keep_last.count() == 0) {}
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
   void note_in(RunRecord& record) override;
 
  private:
-  void see(const Event& event);
   void append(const std::string& line);
 
   live::ClientRun& clients_;
@@ -37,9 +37,9 @@ class TranscriptWriter final : public RunObserver {
   SqlSetup written_;
 };
 
-// Reads only the beginning of the file.
+// Returns whether the run folder has a transcript of SQL statements. Reads only its beginning.
 bool has_sql_transcript(const std::filesystem::path& folder);
-// Nothing if the folder has none.
+// Returns the transcript in a run folder, or nothing if there is none.
 std::optional<Transcript> read_transcript(const std::filesystem::path& folder);
 
 }  // namespace faultrig

@@ -23,16 +23,16 @@
 #include "harness/errors.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/forwarding_cluster.hpp"
+#include "harness/run/run_observer.hpp"
 #include "harness/run/run_record.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
 
-class SetupCheck;
-
-struct RunParts;
-
-class Supervisor final : public ForwardingCluster, public DiskControl, public MemberControl {
+class Supervisor final : public ForwardingCluster,
+                         public DiskControl,
+                         public MemberControl,
+                         public RunObserver {
  public:
   // `logs` is the folder in which the nodes' output arrives; nullptr in a simulation, where it
   // comes with NodeStatus. The cluster and the manifest must outlive the supervisor.
@@ -56,20 +56,23 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   bool terminate(const NodeName& node) override;
   int begin_removal(const NodeName& node, const NodeName& other) override;
 
-  // Lets it see the run's faults and the clients' requests.
-  void follow(RunParts& parts);
-  // The cluster is ready. Until then an exit is a setup error, which readiness.hpp reports. A
-  // restarted process that exits within `startup_time` has failed to start.
+  RunHooks attach(RunParts& parts) override;
+  void on_event(const Event& event) override;
+  // Starts supervising, once the cluster is ready. Until then an exit is a setup error, which
+  // readiness.hpp reports. A restarted process that exits within `startup_time` has failed to
+  // start.
   void begin(Duration startup_time);
-  // To be called a few times a second. Throws EnvironmentError if the backend does, if the host's
-  // disk is full, or if a service keeps exiting before the first fault.
+  // Reads the logs, notices exits and restarts nodes. Call it a few times a second. Throws
+  // EnvironmentError if the backend does, if the host's disk is full, or if a service keeps exiting
+  // before the first fault.
   void poll();
-  // The faults are about to be healed. Failed starts count from now on.
+  // Starts counting failed starts. Call it just before the faults are healed.
   void begin_recovery();
-  // The nodes are about to be stopped one by one, so what they then do is no finding.
-  // Throws EnvironmentError if the backend does.
+  // Stops reporting findings, because the nodes are about to be stopped one by one. Throws
+  // EnvironmentError if the backend does.
   void begin_shutdown();
-  // Whether a node waits for its restart, or has not yet outlived its last failed start.
+  // Returns whether a node is waiting to be restarted, or has not yet run for longer than it did in
+  // its last failed start.
   bool is_restarting() const;
   void stop_restarting() { restarts_ = false; }
   // A process may stop serving on purpose after its disk calls have failed. This restarts each such
@@ -77,6 +80,7 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   bool restart_after_disk_errors();
 
   const FailurePolicy& policy() const { return policy_; }
+  // Returns whether a node has crashed or failed an SDK assertion.
   bool has_finding() const { return !crashes_.distinct.empty() || assertions_.has_failure(); }
   bool has_corrupted_data() const;
   // The nodes that have exited every time they were started since begin_recovery, without a crash
@@ -86,7 +90,7 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   std::vector<PendingChange> pending_changes() const;
   std::size_t completed_changes() const { return completed_changes_.size(); }
   // Call this after the nodes have been released.
-  void note_in(RunRecord& record);
+  void note_in(RunRecord& record) override;
 
  private:
   struct Exit {
@@ -112,10 +116,11 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
     bool is_disk_failing = false;
     std::optional<Time> last_exit;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded
-    std::uint64_t member_log_read = 0;  // its size when the latest change was requested
+    // The size of members.txt when the latest change was requested.
+    std::uint64_t member_log_read = 0;
     std::optional<MemberChange> pending_change;
     FaultExposure faults;
-    bool has_data_to_join = false;  // its data folder is as it should be for that
+    bool has_data_to_join = false;  // its data folder has been prepared for joining
     bool has_given_up = false;      // one of its processes exited without a report or a reason
 
     // These describe the current process.
@@ -139,7 +144,6 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   bool read_output(Node& node, std::uint64_t max_bytes);
   void read_assertions_again(Node& node);
   void take_line(Node& node, std::string_view line);
-  void see(const Event& event);
   bool has_had_faults() const;
   bool was_disturbed(const Node& node, Time until) const;
   bool has_less_space_than(std::uintmax_t bytes) const;

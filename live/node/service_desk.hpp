@@ -22,8 +22,9 @@ class ServiceDesk final : public RunObserver {
   ServiceDesk(const ServiceDesk&) = delete;
   ServiceDesk& operator=(const ServiceDesk&) = delete;
 
-  // Joins last: what it does before the nodes are stopped takes a moment.
-  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  // Attach it last, because it blocks briefly before the nodes are stopped.
+  RunHooks attach(RunParts& parts) override;
+  void on_progress(const RunProgress& progress) override;
   // Records how many messages the nodes sent, and any problems with their programs.
   void note_in(RunRecord& record) override;
 

@@ -28,12 +28,9 @@
 
 namespace faultrig {
 
-// What a listener would have heard during a run of which only the folder is left: the events that
-// nodes logged, and the errors that clients got.
-//
-// Times of logs are a tenth of a second late at most. Cost: reading the logs.
-
-// Requires the record and the history of `run`.
+// Replays a finished run to a listener, from its folder: the events that nodes logged, and the
+// errors that clients got. Log times are up to a tenth of a second late. Requires the record and
+// the history of `run`. Cost: reading the logs.
 void replay_logs(const std::filesystem::path& folder, const JudgedRun& run,
                  const TargetManifest& manifest, sim::RunListener& listener);
 
@@ -179,7 +176,7 @@ class VmRunner final : public Runner {
     const RunPlan plan = plan_for(request);
     const auto should_stop = [&] {
       Stop stop = cancellation.reason();
-      trial.was_cancelled = trial.was_cancelled || !stop.empty();
+      if (stop) trial.was_cancelled = true;
       return stop.why;
     };
     const live::RequestLog past = restored_past(request.past, plan, should_stop);
