@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <cassert>
 #include <mutex>
 #include <new>
 #include <stdexcept>
@@ -125,7 +124,7 @@ class CampaignLoop {
   }
 
   void run_batch() {
-    assert(finished_.empty() && "earlier runs are counted before the strategy chooses more");
+    assert_that(finished_.empty(), "earlier runs are counted before the strategy chooses more");
     const std::uint64_t invalid = tally_.invalid;
     batch_ = strategy_.next_batch(tally_);
     if (tally_.invalid < invalid) throw std::logic_error("a strategy has dropped an invalid run");
@@ -232,7 +231,7 @@ class CampaignLoop {
   // Counts the finished run with the lowest index. The caller holds `mutex_`, or is the only
   // thread.
   void count_next() {
-    assert(!finished_.empty());
+    assert_that(!finished_.empty(), "a run has finished before it is counted");
     auto first = finished_.extract(finished_.begin());
     const std::size_t index = first.key();
     FinishedRun& run = first.mapped();

@@ -11,6 +11,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
 #include "harness/errors.hpp"
+#include "live/host/child_command.hpp"
 #include "live/host/programs.hpp"
 
 namespace faultrig {

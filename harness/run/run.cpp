@@ -694,10 +694,9 @@ class RunInProgress {
   bool leave_alone() {
     const RunObservers& observers = parts_.observers;
     if (!observers.may_end_rest_early()) return wait(observers.max_rest());
-    const Time deadline = now() + observers.max_rest();
     watch_.look_at_everything();
-    if (!first_rest_began_) first_rest_began_ = now();
-    while (!observers.have_settled(now() - *first_rest_began_) && now() < deadline) {
+    const Time began = now();
+    while (!observers.have_settled(now() - began)) {
       if (!wait(between_looks)) return false;
     }
     return true;
@@ -825,7 +824,6 @@ class RunInProgress {
   std::optional<std::size_t> changes_at_timeout_;  // of members, completed when that wait ended
   std::string last_symptom_;
   Time next_symptom_{};
-  std::optional<Time> first_rest_began_;
   bool served_after_healing_ = false;
   std::optional<ProgressProbe> progress_;  // during the progress check
   std::string waited_for_;                 // beyond the time of the main phase

@@ -19,7 +19,7 @@ void RunObservers::attach(RunObserver& observer, RunParts& parts) {
   if (hooks.min_rest > Duration{} || hooks.settle_timeout) after_rest_.push_back(&observer);
   min_rest_ = std::max(min_rest_, hooks.min_rest);
   max_rest_ = std::max({max_rest_, min_rest_, hooks.settle_timeout.value_or(Duration{})});
-  if (hooks.settle_timeout) settling_.push_back({&observer, max_rest_});
+  if (hooks.settle_timeout) settling_.push_back({&observer, *hooks.settle_timeout});
 }
 
 void RunObservers::on_event(const Event& event) const {
@@ -56,8 +56,7 @@ bool RunObservers::have_settled(Duration waited) const {
   bool have_all = waited >= min_rest_;
   // Every observer is asked each time, because some take their measurements in this call.
   for (const Settling& one : settling_) {
-    const bool has_timed_out = &one != &settling_.back() && waited >= one.timeout;
-    if (!one.observer->has_settled(waited) && !has_timed_out) have_all = false;
+    if (!one.observer->has_settled(waited) && waited < one.timeout) have_all = false;
   }
   return have_all;
 }

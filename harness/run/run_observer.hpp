@@ -51,7 +51,7 @@ class RunObserver {
   // The run then heals and skips the final reads, but does not count as interrupted.
   virtual Stop has_seen_enough() { return {}; }
   // Polled during the rest. Returns whether this observer has nothing more to wait for. `waited`
-  // counts from the start of the run's first rest; a restart after disk errors leads to a second.
+  // counts from the start of this rest; a restart after disk errors leads to a second one.
   virtual bool has_settled(Duration /*waited*/) { return true; }
   // Called at the end of a rest, unless the run was interrupted.
   virtual void after_rest() {}
@@ -89,8 +89,7 @@ class RunObservers {
   // Returns the longest time that any observer has asked for.
   Duration max_rest() const { return max_rest_; }
   bool may_end_rest_early() const { return !settling_.empty(); }
-  // Returns whether the rest may end. An observer that has not settled is waited for until its own
-  // timeout and those of the observers before it have passed, and the last one for the whole rest.
+  // Returns whether the rest may end, because each observer has settled or timed out.
   bool have_settled(Duration waited) const;
   void after_rest() const;
 

@@ -1,4 +1,4 @@
-// Sends the statements of a schedule (harness/transcript.hpp) one at a time, each transaction in
+// Sends the statements of a schedule (harness/sql_schedule.hpp) one at a time, each transaction in
 // a session of its own. It uses only the tables of the run's own clients.
 //
 // A statement that waits for a lock ends the play. Such an order adds little, since the statement

@@ -66,7 +66,6 @@ const std::vector<Room>& rooms() {
         "experiment/", "runner/"}},
       {"campaign/", campaign_and({})},
       {"campaign/search/", campaign_and({"campaign/search/"})},
-      {"campaign/exhaustive/", campaign_and({"campaign/exhaustive/"})},
       {"campaign/suite/", campaign_and({"campaign/suite/", "campaign/search/behaviour.hpp"})},
       {"campaign/grade/", campaign_and({"campaign/grade/"})},
       {"cli/", {""}},

@@ -65,6 +65,7 @@ TEST(Observers, the_rest_lasts_until_each_has_settled_or_timed_out) {
   patient.is_settled = true;
   EXPECT_FALSE(observers.have_settled(Duration(19)));
   EXPECT_TRUE(observers.have_settled(Duration(20)));
+  EXPECT_TRUE(attach_stubs({&patient, &brief}).have_settled(Duration(20)));
   brief.is_settled = true;
   EXPECT_FALSE(observers.have_settled(Duration(9)));
   EXPECT_TRUE(observers.have_settled(Duration(10)));
