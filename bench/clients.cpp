@@ -47,7 +47,7 @@ struct Tally {
 // One client, which asks as long as there is time.
 class Asker {
  public:
-  Asker(const ClientMaker& maker, const ClientPlace& place, std::string workload, Tally& tally)
+  Asker(const ClientMaker& maker, const ClientContext& place, std::string workload, Tally& tally)
       : place_(place), workload_(std::move(workload)), tally_(tally), client_(maker(place)) {}
 
   void ask_until(steady_clock::time_point end) {
@@ -70,7 +70,7 @@ class Asker {
     return Value::map({{"type", "write"}, {"key", key}, {"value", number_}});
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   std::string workload_;
   Tally& tally_;
   std::unique_ptr<NodeClient> client_;
@@ -85,7 +85,7 @@ Tally measure(const ClientMaker& maker, const std::string& workload, int clients
   std::vector<std::unique_ptr<Asker>> askers;
   const auto end = steady_clock::now() + length;
   for (int i = 0; i < clients; ++i) {
-    const ClientPlace place{loop, network, i, std::chrono::seconds(10)};
+    const ClientContext place{loop, network, i, std::chrono::seconds(10)};
     askers.push_back(std::make_unique<Asker>(maker, place, workload, tally));
     askers.back()->ask_until(end);
   }

@@ -38,7 +38,7 @@ ProcessorTime processor_time(pid_t program) {
   rusage own{};
   getrusage(RUSAGE_SELF, &own);
   ProcessorTime time{seconds(own.ru_utime) + seconds(own.ru_stime), 0};
-  for (const auto& [process, line] : live::processes_from({program})) {
+  for (const auto& [process, line] : live::process_tree_of({program})) {
     time.node += static_cast<double>(line.ticks) / static_cast<double>(sysconf(_SC_CLK_TCK));
   }
   return time;

@@ -124,7 +124,7 @@ void bench_failing(const fs::path& folder) {
       "[matrix]\ntargets=[\"raft_kv\"]\nbackends=\"sim\"\nfaults=\"partition\"\nseeds=\"1..20\"\n"
       "options=[{bugs=\"raft-stale-read-from-old-leader\"}]\n",
       wall);
-  const std::size_t kept = bad_news(results).size();
+  const std::size_t kept = failing_cells(results).size();
   std::vector<double> whole, brief;
   for (const CellResult& cell : results.cells) {
     (cell.page.empty() ? brief : whole).push_back(cell.seconds);
@@ -151,7 +151,7 @@ SuiteResults made_up(int cells) {
     cell.backend = "sim";
     cell.seed = fmt::format("{}", i);
     cell.id = fmt::format("raft_kv/register/{}/sim/seed={}", cell.faults, i);
-    cell.standing = i % 100 == 0 ? Standing::anomaly : Standing::passed;
+    cell.status = i % 100 == 0 ? CellStatus::anomaly : CellStatus::passed;
     cell.operations = 1234;
     cell.repeat_with =
         fmt::format("faultrig run raft_kv --faults {} --workload register --backend sim --seed {}",

@@ -206,7 +206,7 @@ void measure(std::string_view title, const DatabaseShape& shape, IsolationLevel 
     const std::clock_t begin = std::clock();
     const TransactionHistory history = transaction_history(operations, {});
     const double reduced = milliseconds_since(begin);
-    const IsolationAnswer answer = check_isolation(history, {}, {}, level);
+    const IsolationResult answer = check_isolation(history, {}, {}, level);
     const double judged = milliseconds_since(begin);
     points.push_back({static_cast<double>(length), judged});
     fmt::print("{:>14} {:>12.1f} {:>12.1f} {:>10}  {}\n", length, reduced, judged, peak_megabytes(),

@@ -27,14 +27,14 @@ class TurningSearch {
 
   TurningPoint find() {
     point_.before = run_.begun;
-    point_.too_late = run_.ended;
+    point_.inevitable_from = run_.ended;
     if (!all_fail(run_.ended, 1) || !find_border()) {
       point_.at_end = share({run_.ended, before(run_.ended)});
       return finished();
     }
-    point_.at_end = share({point_.too_late, before(point_.too_late)});
+    point_.at_end = share({point_.inevitable_from, before(point_.inevitable_from)});
     point_.at_before = share({point_.before, before(point_.before)});
-    if (point_.too_late > run_.begun) ask_for_faults();
+    if (point_.inevitable_from > run_.begun) ask_for_faults();
     return finished();
   }
 
@@ -55,7 +55,7 @@ class TurningSearch {
   // border is a matter of chance, and the rest of the search asks all. False: there is no border.
   bool find_border() {
     if (all_fail(run_.begun, options_.count)) {
-      point_.too_late = run_.begun;
+      point_.inevitable_from = run_.begun;
       return true;
     }
     std::vector<Time> late = {run_.ended};  // as far as they were asked; the earliest is the last
@@ -68,7 +68,7 @@ class TurningSearch {
           point_.before = moment;
         }
       }
-      point_.too_late = late.back();
+      point_.inevitable_from = late.back();
       if (all_fail(late.back(), options_.count)) return true;
       point_.before = late.back();
       late.pop_back();
@@ -90,38 +90,41 @@ class TurningSearch {
 
   // The later ones struck what was lost already.
   void ask_for_faults() {
-    const Places all = before(point_.too_late);
+    const Places all = before(point_.inevitable_from);
     // Ten futures say little of small differences: half of them have to end otherwise.
     const int least = (options_.count + 1) / 2;
     for (const std::size_t place : all) {
       const Time start = run_.faults[place].started;
       Places others = all;
       std::erase(others, place);
-      const auto is_needless = [&](Share so_far) { return so_far.failed > options_.count - least; };
-      const Share without = share({start, others}, options_.count, is_needless);
+      const auto is_needless = [&](BranchFailures so_far) {
+        return so_far.failed > options_.count - least;
+      };
+      const BranchFailures without = share({start, others}, options_.count, is_needless);
       if (is_needless(without)) continue;
-      const Share with = share({start, all});
+      const BranchFailures with = share({start, all});
       if (with.failed - without.failed >= least) point_.faults.push_back({place, without, with});
     }
   }
 
   bool all_fail(Time at, int count) {
-    const auto has_way_out = [](Share so_far) { return so_far.failed < so_far.of; };
-    return share({at, before(at)}, count, has_way_out).is_all();
+    const auto has_way_out = [](BranchFailures so_far) { return so_far.failed < so_far.total; };
+    return share({at, before(at)}, count, has_way_out).all_failed();
   }
 
-  Share share(const Question& question) {
-    return share(question, options_.count, [](Share) { return false; });
+  BranchFailures share(const Question& question) {
+    return share(question, options_.count, [](BranchFailures) { return false; });
   }
 
   // The share of the futures with the seeds 1 to `count`, or of the first ones that are enough. How
   // many are tried at a time changes nothing in it.
-  Share share(const Question& question, int count, const std::function<bool(Share)>& is_enough) {
+  BranchFailures share(const Question& question, int count,
+                       const std::function<bool(BranchFailures)>& is_enough) {
     std::vector<bool>& known = failures_[question];
-    Share so_far;
-    while (so_far.of < count && !is_enough(so_far)) {
-      if (so_far.of == std::ssize(known) && !try_more(question, count, known)) break;
-      so_far.failed += known[static_cast<std::size_t>(so_far.of++)] ? 1 : 0;
+    BranchFailures so_far;
+    while (so_far.total < count && !is_enough(so_far)) {
+      if (so_far.total == std::ssize(known) && !try_more(question, count, known)) break;
+      so_far.failed += known[static_cast<std::size_t>(so_far.total++)] ? 1 : 0;
     }
     return so_far;
   }
@@ -139,9 +142,9 @@ class TurningSearch {
     for (const std::optional<bool>& end : ends) {
       if (!end) return false;
       known.push_back(*end);
-      ++point_.futures;
+      ++point_.branches_run;
     }
-    if (options_.progress) options_.progress(point_.futures);
+    if (options_.progress) options_.progress(point_.branches_run);
     return true;
   }
 
@@ -160,8 +163,9 @@ class TurningSearch {
 
 // Whether the share of failures rises by at least a half, and by more than chance explains: the
 // one-sided p-value of Fisher's exact test is at most 0.05.
-bool is_clear_rise(Share low, Share high) {
-  if (2 * (high.failed * low.of - low.failed * high.of) < low.of * high.of) return false;
+bool is_clear_rise(BranchFailures low, BranchFailures high) {
+  if (2 * (high.failed * low.total - low.failed * high.total) < low.total * high.total)
+    return false;
   const auto log_choose = [](int all, int some) {
     double sum = 0;
     for (int i = 1; i <= some; ++i) sum += std::log(static_cast<double>(all - some + i) / i);
@@ -169,9 +173,9 @@ bool is_clear_rise(Share low, Share high) {
   };
   const int failed = low.failed + high.failed;
   double p_value = 0;
-  for (int in_high = high.failed; in_high <= std::min(failed, high.of); ++in_high) {
-    p_value += std::exp(log_choose(high.of, in_high) + log_choose(low.of, failed - in_high) -
-                        log_choose(low.of + high.of, failed));
+  for (int in_high = high.failed; in_high <= std::min(failed, high.total); ++in_high) {
+    p_value += std::exp(log_choose(high.total, in_high) + log_choose(low.total, failed - in_high) -
+                        log_choose(low.total + high.total, failed));
   }
   return p_value < 0.0501;
 }
@@ -184,8 +188,8 @@ std::string name_of(const FaultRecord& fault) {
 
 }  // namespace
 
-std::string to_string(const Share& share) {
-  return fmt::format("{} of {}", share.failed, share.of);
+std::string to_string(const BranchFailures& share) {
+  return fmt::format("{} of {}", share.failed, share.total);
 }
 
 TurningPoint turning_point(const PastRun& run, const TryBranch& try_branch,
@@ -193,15 +197,15 @@ TurningPoint turning_point(const PastRun& run, const TryBranch& try_branch,
   return TurningSearch(run, try_branch, options).find();
 }
 
-std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run,
-                                   const std::string& failure) {
-  if (!point.at_end.is_all()) {
+std::vector<std::string> describe_turning_point(const TurningPoint& point, const PastRun& run,
+                                                const std::string& failure) {
+  if (!point.at_end.all_failed()) {
     return {
         fmt::format("The cause is unknown: even when branching from the end of the run, {} fails "
                     "in only {} branches.",
                     failure, to_string(point.at_end))};
   }
-  if (point.too_late <= run.begun) {
+  if (point.inevitable_from <= run.begun) {
     return {
         fmt::format("The failure needs no fault: from {} on, when clients were first served, {} "
                     "fails in {} branches without faults.",
@@ -216,7 +220,7 @@ std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run
     all.push_back(
         fmt::format("The failure {} {}: {} fails in {} branches with it, and in {} without.",
                     is_clear_rise(fault.without, fault.with) ? "depends on" : "may depend on",
-                    name_of(run.faults[fault.place]), failure, to_string(fault.with),
+                    name_of(run.faults[fault.fault_index]), failure, to_string(fault.with),
                     to_string(fault.without)));
   }
   if (point.faults.empty() && !run.faults.empty() && !point.was_stopped) {
@@ -227,13 +231,13 @@ std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run
     all.push_back(
         fmt::format("From {} on the failure was very likely: {} fails in {} branches that start "
                     "there with no further faults, and in {} that start at {}.",
-                    seconds(point.too_late), failure, to_string(point.at_end),
+                    seconds(point.inevitable_from), failure, to_string(point.at_end),
                     to_string(point.at_before), seconds(point.before)));
   } else {
     all.push_back(
         fmt::format("With {} branches per point in time, there is no point at which the failure "
                     "suddenly became likely; use --branches to try more.",
-                    point.at_end.of));
+                    point.at_end.total));
   }
   return all;
 }
@@ -247,7 +251,7 @@ RunPlan derived_plan(RunPlan plan, const std::string& label) {
 }
 
 // A Lua workload may check any times, and most of what applications promise has a deadline.
-bool may_check_by_time(const RunPlan& plan, const TargetManifest& manifest) {
+bool may_have_deadlines(const RunPlan& plan, const TargetManifest& manifest) {
   const auto has_deadline = [](const Rule& rule) { return rule.form == Rule::Form::then; };
   return plan.convergence.count() > 0 || is_script_name(plan.workload) ||
          plan.workload == "cache" || plan.workload == "delivery" || !manifest.services.empty() ||
@@ -255,7 +259,7 @@ bool may_check_by_time(const RunPlan& plan, const TargetManifest& manifest) {
 }
 
 SharedPast past_before(Time at, const Trial& run) {
-  return {run.request_log, std::max(Time{}, at - 2 * between_questions)};
+  return {run.request_log, std::max(Time{}, at - 2 * next_schedule_poll_interval)};
 }
 
 Time last_branch_point(const RunRecord& record, const RunPlan& plan) {

@@ -35,16 +35,16 @@ struct RunBranch {
 // is called from several threads.
 using TryBranch = std::function<std::optional<bool>(const RunBranch&)>;
 
-// The result of a set of branches: `failed` out of `of` failed.
-struct Share {
+// The result of a set of branches: `failed` out of `total` failed.
+struct BranchFailures {
   int failed = 0;
-  int of = 0;
-  bool is_all() const { return of > 0 && failed == of; }
+  int total = 0;
+  bool all_failed() const { return total > 0 && failed == total; }
 };
-std::string to_string(const Share& share);  // "3 of 10"
+std::string to_string(const BranchFailures& share);  // "3 of 10"
 
 struct BranchOptions {
-  int count = 10;                                  // branches to run for each `Share`
+  int count = 10;                                  // branches to run for each `BranchFailures`
   unsigned threads = 2;                            // branches that run in parallel
   Time precision = std::chrono::milliseconds(10);  // at which the binary search stops
   Cancellation cancellation;
@@ -61,18 +61,18 @@ struct PastRun {
 
 // A fault that the failure depended on.
 struct DecidingFault {
-  std::size_t place = 0;  // its index in PastRun::faults
-  Share without, with;    // how many branches failed without it and with it
+  std::size_t fault_index = 0;   // its index in PastRun::faults
+  BranchFailures without, with;  // how many branches failed without it and with it
 };
 struct TurningPoint {
-  Time too_late{};  // all branches from this moment on fail
-  // The last moment from which some branch did not fail; equals `too_late` if there is none.
+  Time inevitable_from{};  // all branches from this moment on fail
+  // The last moment from which some branch did not fail; equals `inevitable_from` if there is none.
   Time before{};
-  // The results of the branches from `too_late` (or from the end of the run, if the failure never
-  // became inevitable) and of those from `before`.
-  Share at_end, at_before;
+  // The results of the branches from `inevitable_from` (or from the end of the run, if the failure
+  // never became inevitable) and of those from `before`.
+  BranchFailures at_end, at_before;
   std::vector<DecidingFault> faults;  // the decisive faults before that moment, in order
-  int futures = 0;                    // the number of branches that were run
+  int branches_run = 0;               // the number of branches that were run
   bool was_stopped = false;           // the analysis was cancelled and is incomplete
 };
 // Finds the moment and the faults that made a run fail. If not even the branches from its end all
@@ -82,8 +82,8 @@ TurningPoint turning_point(const PastRun& run, const TryBranch& try_branch,
 
 // Describes a turning point for the report: first the faults, then the moment, if the failure rate
 // rises significantly there. `failure` names what failed, such as "linearizable".
-std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run,
-                                   const std::string& failure);
+std::vector<std::string> describe_turning_point(const TurningPoint& point, const PastRun& run,
+                                                const std::string& failure);
 
 // Returns the plan with a name that ends in `label`, and without its expected verdict.
 RunPlan derived_plan(RunPlan plan, const std::string& label);
@@ -94,7 +94,7 @@ Options repeatable_step(const FaultRecord& fault, Time end);
 
 // Returns whether a check of the plan may have a deadline. Deadlines apply only under the plan's
 // own load, network and clock speed.
-bool may_check_by_time(const RunPlan& plan, const TargetManifest& manifest);
+bool may_have_deadlines(const RunPlan& plan, const TargetManifest& manifest);
 
 // Returns the prefix of `run` that another run can share. It ends early enough to leave out a fault
 // that was injected at time `at`.

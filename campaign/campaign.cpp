@@ -81,9 +81,9 @@ void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally&
     tally.unknowns.add(result.why(), result.reason());
     return;
   }
-  add_figures(result.figures, tally.figures);
+  merge_script_metrics(result.figures, tally.figures);
   if (is_unknown) tally.unknowns.add(result.why(), result.reason());
-  if (tally.rules.is_random_sample && !is_stored && showed_too_little(result.verdicts)) {
+  if (tally.rules.is_random_sample && !is_stored && lacks_evidence(result.verdicts)) {
     tally.weak_seeds.push_back(seed);
   } else {
     keep_worst_verdicts(result, tally.checks);
@@ -303,7 +303,7 @@ Validity validity_of(const Tally& tally) {
   const bool is_inconclusive = tally.valid == 0 || tally.doubt || !tally.unconfirmed.empty() ||
                                tally.suspicious_variants > 0 ||
                                tally.unknown - tally.unknown_variants > weak ||
-                               !are_few(weak, tally.runs() - tally.variants);
+                               !are_weak_runs_tolerable(weak, tally.runs() - tally.variants);
   return is_inconclusive ? Validity::unknown : Validity::valid;
 }
 
@@ -325,7 +325,7 @@ std::map<std::string, std::uint64_t> UnknownRuns::counts() const {
   return counts;
 }
 
-bool showed_too_little(std::span<const Verdict> verdicts) {
+bool lacks_evidence(std::span<const Verdict> verdicts) {
   bool is_weak = false;
   for (const Verdict& verdict : verdicts) {
     if (verdict.validity == Validity::valid) continue;

@@ -48,11 +48,11 @@ class UnknownRuns {
 // Returns whether a run is weak, that is, unknown only for lack of evidence: its faults had no
 // effect, or too few operations succeeded. Such a run suggests no problem in the system or the
 // host.
-bool showed_too_little(std::span<const Verdict> verdicts);
+bool lacks_evidence(std::span<const Verdict> verdicts);
 
 inline constexpr std::uint64_t max_weak_percent = 10;
 // Returns whether the weak runs are few enough for the other runs to decide the verdict.
-constexpr bool are_few(std::uint64_t weak_runs, std::uint64_t all_runs) {
+constexpr bool are_weak_runs_tolerable(std::uint64_t weak_runs, std::uint64_t all_runs) {
   return weak_runs * 100 <= all_runs * max_weak_percent;
 }
 
@@ -97,9 +97,9 @@ struct Tally {
   std::uint64_t suspicious_variants = 0;
   std::map<std::string, std::uint64_t> anomalies = {};  // invalid runs by their first finding
   UnknownRuns unknowns = {};                   // the unknown samples and suspicious variants
-  std::vector<std::uint64_t> weak_seeds = {};  // the seeds of weak samples; see `showed_too_little`
+  std::vector<std::uint64_t> weak_seeds = {};  // the seeds of weak samples; see `lacks_evidence`
   std::vector<Verdict> checks = {};            // each checker's worst verdict in the other samples
-  Figures figures = {};                        // the workload's metrics over all samples
+  ScriptMetrics figures = {};                  // the workload's metrics over all samples
   bool met_expectation = false;                // some run had the verdict that the plan expects
 
   std::vector<UnconfirmedFinding> unconfirmed = {};  // findings that control runs set aside

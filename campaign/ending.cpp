@@ -43,7 +43,7 @@ std::string first_few(const std::vector<Item>& items) {
 
 std::string describe_weak_seeds(const Tally& tally) {
   const std::uint64_t weak = tally.weak_seeds.size(), samples = tally.runs() - tally.variants;
-  const bool is_tolerated = are_few(weak, samples);
+  const bool is_tolerated = are_weak_runs_tolerable(weak, samples);
   return fmt::format("{} of {} gave too little evidence (seed {}); {} {} % {}", weak,
                      counted(samples, "seed"), first_few(tally.weak_seeds),
                      is_tolerated ? "up to" : "more than", max_weak_percent,
@@ -63,7 +63,7 @@ std::optional<Verdict> check_figures(const Runner& runner, const Tally& tally) {
 void print_figures(const Tally& tally, const std::optional<Verdict>& limits) {
   if (tally.stored_codes.size() == 1) return;
   const char* title = "figures";
-  for (const auto& [name, text] : words_of_figures(tally.figures)) {
+  for (const auto& [name, text] : format_script_metrics(tally.figures)) {
     print_row(std::exchange(title, ""), fmt::format("{}: {}", shown(name), text));
   }
   if (!limits) return;

@@ -108,7 +108,7 @@ std::string last_refusal(const History& history) {
   }
   for (const auto& [kind, last] : by_kind) {
     if (last.first >= min_refusals && (kind == "write" || inserts_new_item(kind) ||
-                                       error_word(last.second) != "precondition-failed")) {
+                                       error_prefix(last.second) != "precondition-failed")) {
       return last.second;
     }
   }

@@ -15,20 +15,20 @@
 namespace faultrig {
 
 template <typename T>
-class SharedWithCopies {
+class ForkSharedValue {
  public:
   static_assert(std::is_trivially_destructible_v<T>);
 
   // Throws EnvironmentError.
-  SharedWithCopies() {
+  ForkSharedValue() {
     void* const memory =
         ::mmap(nullptr, sizeof(T), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (memory == MAP_FAILED) throw EnvironmentError("cannot share", "memory", errno);
     value_ = new (memory) T;
   }
-  ~SharedWithCopies() { ::munmap(value_, sizeof(T)); }
-  SharedWithCopies(const SharedWithCopies&) = delete;
-  SharedWithCopies& operator=(const SharedWithCopies&) = delete;
+  ~ForkSharedValue() { ::munmap(value_, sizeof(T)); }
+  ForkSharedValue(const ForkSharedValue&) = delete;
+  ForkSharedValue& operator=(const ForkSharedValue&) = delete;
 
   T* operator->() const { return value_; }
 

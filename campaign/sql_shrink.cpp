@@ -107,7 +107,8 @@ class SqlScene {
       if (!has_verb(access, "rp")) {
         keys_.insert(key_of_step(access));
       } else if (access.as_list().back().is_map()) {
-        for (const auto& row : access.as_list().back().as_map()) keys_.insert(key_name(row.first));
+        for (const auto& row : access.as_list().back().as_map())
+          keys_.insert(canonical_key(row.first));
       }
     }
   }
@@ -138,7 +139,7 @@ class SqlScene {
     std::vector<ScheduledStep>& steps = transaction.steps;
     for (const SentRequest& sent : input_.transcript.requests_of(operation.invoked_at)) {
       const Time answered = sent.answered.value_or(std::max(end, sent.sent));
-      const SqlTurn turn{answered, sent.sent, answered};
+      const SqlStatementTiming turn{answered, sent.sent, answered};
       if (sent.request == "COMMIT") transaction.commit = turn;
       if (sent.form.empty() || sent.step >= accesses.size()) continue;
       if (sent.step == steps.size())
@@ -156,10 +157,10 @@ class SqlScene {
   std::map<Value, std::pair<const Operation*, Value>> first_writes_;
 };
 
-std::vector<SqlTurn*> turns_of(ScheduledTransaction& transaction) {
-  std::vector<SqlTurn*> turns;
+std::vector<SqlStatementTiming*> turns_of(ScheduledTransaction& transaction) {
+  std::vector<SqlStatementTiming*> turns;
   for (ScheduledStep& step : transaction.steps) {
-    for (SqlTurn& turn : step.turns) turns.push_back(&turn);
+    for (SqlStatementTiming& turn : step.turns) turns.push_back(&turn);
   }
   turns.push_back(&transaction.commit);
   return turns;
@@ -169,7 +170,7 @@ std::vector<SqlTurn*> turns_of(ScheduledTransaction& transaction) {
 // order.
 SqlSchedule jittered(SqlSchedule schedule, Random& rng) {
   for (ScheduledTransaction& transaction : schedule.transactions) {
-    for (SqlTurn* turn : turns_of(transaction))
+    for (SqlStatementTiming* turn : turns_of(transaction))
       turn->at = rng.between(turn->earliest, turn->latest);
   }
   return schedule;
@@ -181,7 +182,7 @@ SqlSchedule interleaved_at_random(SqlSchedule schedule, Random& rng) {
   for (ScheduledTransaction& transaction : schedule.transactions) {
     const Time length = rng.chance({1, 2}) ? span : span / 8;
     const Time start = rng.between(Time(), span - length);
-    const std::vector<SqlTurn*> turns = turns_of(transaction);
+    const std::vector<SqlStatementTiming*> turns = turns_of(transaction);
     std::vector<Time> times(turns.size());
     for (Time& time : times) time = start + rng.between(Time(), length);
     std::ranges::sort(times);
@@ -208,7 +209,8 @@ SqlSchedule renumbered(SqlSchedule schedule) {
 
 class SqlShrinker {
  public:
-  SqlShrinker(const SqlShrinkInput& input, const PlaySql& play, const Cancellation& cancellation)
+  SqlShrinker(const SqlShrinkInput& input, const SqlReplayFunction& play,
+              const Cancellation& cancellation)
       : play_(play),
         cancellation_(cancellation),
         checker_(make_transaction_checker(input.level)),
@@ -244,14 +246,14 @@ class SqlShrinker {
  private:
   const SqlSchedule& best() const { return result_.found->schedule; }
 
-  SqlPlay play(const SqlSchedule& schedule, bool recreate) {
-    SqlPlay played = play_(schedule, recreate);
+  SqlReplayResult play(const SqlSchedule& schedule, bool recreate) {
+    SqlReplayResult played = play_(schedule, recreate);
     ++result_.plays;
     if (!played.is_complete) ++result_.blocked;
     return played;
   }
 
-  std::optional<NotIsolated::Anomaly> anomaly_in(const SqlPlay& played) const {
+  std::optional<NotIsolated::Anomaly> anomaly_in(const SqlReplayResult& played) const {
     if (!played.is_complete) return std::nullopt;
     const Verdict verdict = checker_->check(history_from(played.history), {});
     const auto* evidence = std::get_if<NotIsolated>(&verdict.evidence);
@@ -265,7 +267,7 @@ class SqlShrinker {
   // Makes it the best one if it shows the anomaly, also in new tables.
   bool accept(const SqlSchedule& schedule) {
     if (cancellation_.is_requested() || !anomaly_in(play(schedule, false))) return false;
-    SqlPlay played = play(schedule, true);
+    SqlReplayResult played = play(schedule, true);
     std::optional<NotIsolated::Anomaly> anomaly = anomaly_in(played);
     if (anomaly) result_.found = SqlReproduction{schedule, std::move(played), std::move(*anomaly)};
     return anomaly.has_value();
@@ -356,7 +358,7 @@ class SqlShrinker {
     return has_changed;
   }
 
-  const PlaySql& play_;
+  const SqlReplayFunction& play_;
   const Cancellation& cancellation_;
   std::unique_ptr<Checker> checker_;
   std::string title_;  // or the name, of the anomaly that a play must show
@@ -366,7 +368,7 @@ class SqlShrinker {
 
 }  // namespace
 
-SqlShrinkResult shrink_sql(const SqlShrinkInput& input, const PlaySql& play,
+SqlShrinkResult shrink_sql(const SqlShrinkInput& input, const SqlReplayFunction& play,
                            const Cancellation& cancellation) {
   return SqlShrinker(input, play, cancellation).run(SqlScene(input));
 }

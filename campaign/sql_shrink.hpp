@@ -38,7 +38,7 @@ struct SqlShrinkResult {
 
 // Searches for a minimal sequence of statements that shows the anomaly; `play` executes each
 // candidate. After a cancellation it returns the smallest reproduction so far.
-SqlShrinkResult shrink_sql(const SqlShrinkInput& input, const PlaySql& play,
+SqlShrinkResult shrink_sql(const SqlShrinkInput& input, const SqlReplayFunction& play,
                            const Cancellation& cancellation);
 
 }  // namespace faultrig

@@ -128,7 +128,7 @@ bool mark_final_reads(AnyHistory& read, const JepsenTest& test) {
   return has_any;
 }
 
-void doubt_partial_report(History& history) {
+void mark_partial_etcd_report(History& history) {
   std::set<std::int64_t> written = {1};
   std::int64_t highest = 1;
   for (const Operation& operation : history.operations()) {

@@ -33,7 +33,7 @@ bool mark_final_reads(AnyHistory& read, const JepsenTest& test);
 
 // A single file of etcd's report lacks the writes of the other clients. If revisions are missing,
 // this marks the history so that any violation is reported as unknown.
-void doubt_partial_report(History& history);
+void mark_partial_etcd_report(History& history);
 
 // Wraps a checker so that it reports only the few operations that contradict each other, if there
 // are such. This is for counters and versioned registers, whose minimal counterexample contains

@@ -49,9 +49,10 @@ class UserScript {
   // Calls a global function and returns its first result. Throws ScriptError if the call fails.
   virtual Value call(const char* function, std::span<const Value> arguments) = 0;
   // Calls a global function that returns a function, stores that, and returns a handle to it.
-  virtual int keep(const char* function, std::span<const Value> arguments) = 0;
-  // Calls a function stored by `keep` with one table as its argument. This is faster than `call`.
-  virtual Value call_kept(int kept, std::span<const ScriptField> table) = 0;
+  virtual int store_function(const char* function, std::span<const Value> arguments) = 0;
+  // Calls a function stored by `store_function` with one table as its argument. This is faster than
+  // `call`.
+  virtual Value call_stored(int kept, std::span<const ScriptField> table) = 0;
   virtual bool has_function(const char* name) const = 0;
 };
 

@@ -44,7 +44,7 @@ class Branching {
     }
     past_ = past_of(*runner_, original_);
     const bool is_simulated = runner_->traits().is_simulated;
-    options_.count = flags.futures;
+    options_.count = flags.branches;
     options_.threads = flags.threads.value_or(runner_->default_threads());
     options_.precision = milliseconds(is_simulated ? 10 : 100);
     options_.cancellation = interruption_.cancellation().with_budget(
@@ -67,13 +67,13 @@ class Branching {
     clear_line();
     if (point.was_stopped) {
       fmt::print("{}: {} after {} branches; raise --budget to give it more time\n", name_,
-                 why_stopped(), point.futures);
+                 why_stopped(), point.branches_run);
       return options_.cancellation.is_by_signal() ? ExitCode::interrupted : ExitCode::unknown;
     }
-    const std::vector<std::string> words = sentences(point, past_, failure_->name());
-    fmt::print("{}: {} futures\n", name_, point.futures);
+    const std::vector<std::string> words = describe_turning_point(point, past_, failure_->name());
+    fmt::print("{}: {} futures\n", name_, point.branches_run);
     for (const std::string& sentence : words) fmt::print("{}", wrapped(sentence, "  "));
-    if (!point.at_end.is_all()) return ExitCode::unknown;
+    if (!point.at_end.all_failed()) return ExitCode::unknown;
     add_to_reports(folder_, words);
     if (!flags_.quiet) fmt::print("  This is also in the run's story.txt and in its report.\n");
     return ExitCode::anomaly;
@@ -106,7 +106,7 @@ class Branching {
     });
     clear_line();
     fmt::print("{}, branching at {}{}: {} branches fail\n", name_, seconds(first.at),
-               change_words(), to_string(Share{failed, tried}));
+               change_words(), to_string(BranchFailures{failed, tried}));
     for (const auto& [anomaly, count] : anomalies) fmt::print("  {} x {}\n", count, shown(anomaly));
     if (unknown > 0) fmt::print("  {} x unknown\n", unknown);
     if (!why_stopped().empty()) fmt::print("  {}: some branches were not run\n", why_stopped());
@@ -231,7 +231,7 @@ void add_branch_command(CLI::App& app, SelectedCommand& command) {
       "Skip fault number N; --at defaults to the start of that fault")
       ->check(CLI::Range(1, 1'000'000));
   add(branch, "--with", flags.with, "KIND", "Inject this additional fault at the branch point");
-  add(branch, "--branches,--futures", flags.futures, "N",
+  add(branch, "--branches,--futures", flags.branches, "N",
       "Number of branches to run from each point", "10")
       ->check(CLI::Range(1, 10'000));
   add(branch, "--threads", flags.threads, "N",

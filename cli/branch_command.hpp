@@ -20,7 +20,7 @@ struct BranchFlags {
   std::optional<std::string> at;    // when to branch, such as "4.9s"; unset: search for the moment
   std::optional<int> without;       // the number of a fault to remove
   std::optional<std::string> with;  // a kind of fault to add
-  int futures = 10;                 // how many branches to run from a moment
+  int branches = 10;                // how many branches to run from a moment
   std::optional<unsigned> threads;  // unset: one per core
   std::optional<std::string> budget;
   std::string runs_folder = "runs";

@@ -55,7 +55,7 @@ std::map<fs::path, fs::path> target_files(const StoredRun& stored, const fs::pat
           source;
     };
     if (!read_file(now).starts_with("\177ELF")) {
-      for (const fs::path& file : live::files_below(now.parent_path())) {
+      for (const fs::path& file : live::files_for_image(now.parent_path())) {
         if (file.extension() != ending) add(file, file);
       }
     }
@@ -106,8 +106,8 @@ ExitCode pack(const BundleFlags& flags) {
     archive.add_as(bundled_target_folder / old.relative_path(), source);
   }
   if (was_in_machine(stored)) {
-    const live::MachineParts parts = machine_of(stored);
-    if (parts.image.digest != stored_value(run / "machine.json").string_or("image", "")) {
+    const live::VmConfig parts = stored_vm_config(stored);
+    if (parts.image.digest != read_optional_json(run / "machine.json").string_or("image", "")) {
       throw EnvironmentError(
           "cannot bundle", "the run's VM image, which is no longer in the cache", 0,
           "its programs have changed since the run; run it again and bundle the new run");
@@ -157,7 +157,7 @@ ExitCode open_bundle(const BundleFlags& flags) {
         "create a bundle from a simulated run or a run in a VM with `faultrig bundle RUN`");
   }
   const RunPlan plan = read_plan_file((work.path() / "plan.toml").string());
-  if (const Value machine = stored_value(work.path() / "machine.json"); machine.is_map()) {
+  if (const Value machine = read_optional_json(work.path() / "machine.json"); machine.is_map()) {
     const fs::path cache = cache_folder() / "machine";
     const std::string image = machine.string_or("image", "");
     const std::string kernel = machine.string_or("kernel_digest", "");

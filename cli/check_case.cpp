@@ -458,7 +458,7 @@ CheckCase case_of(std::string source, AnyHistory read, const CheckFlags& flags) 
 // Scripts and the workloads of runs have words of their own.
 CheckCase for_model(CheckCase loaded) {
   if (!loaded.checker.empty()) {
-    loaded.read.history = in_words_of_checker(loaded.checker, std::move(loaded.read.history));
+    loaded.read.history = rename_for_checker(loaded.checker, std::move(loaded.read.history));
     for (const Operation& operation : loaded.read.history.operations()) {
       if (!is_ignored_by_checker(loaded.checker, operation)) continue;
       loaded.read.skipped.add(fmt::format("results of {}, which the {} checker does not support",
@@ -466,7 +466,7 @@ CheckCase for_model(CheckCase loaded) {
                               0);
     }
   } else if (!is_script_name(loaded.model)) {
-    loaded.read.history = in_words_of(loaded.model, std::move(loaded.read.history));
+    loaded.read.history = rename_for_model(loaded.model, std::move(loaded.read.history));
     const bool holds_text =
         loaded.model == "kv-map" || loaded.model == "register" || loaded.model == "cas-register";
     if (holds_text && !loaded.is_initial_known && loaded.read.format != HistoryFormat::jsonl &&
@@ -643,7 +643,7 @@ std::vector<CheckCase> load_cases(const std::string& name, const CheckFlags& fla
   FileHistories all = read_all(source, flags, keyed_from(flags.keyed), allows_compact_check(flags));
   for (AnyHistory& read : all.histories) {
     if (read.checker == etcd_checker && read.format != HistoryFormat::drawing) {
-      doubt_partial_report(read.history);
+      mark_partial_etcd_report(read.history);
     }
     std::string name_of_part = read.part.empty() ? source : source + " (" + read.part + ")";
     cases.push_back(for_model(case_of(std::move(name_of_part), std::move(read), flags)));

@@ -41,8 +41,8 @@ MakeClients clients_of_command(const std::vector<std::string>& command) {
   };
 }
 
-void print_step(const live::TrialStep& step) {
-  using Result = live::TrialStep::Result;
+void print_step(const live::ClientTestStep& step) {
+  using Result = live::ClientTestStep::Result;
   const char* word = step.result == Result::passed   ? "ok"
                      : step.result == Result::failed ? "FAILED"
                                                      : "skipped";
@@ -61,15 +61,15 @@ ExitCode client_test_command(const ClientTestFlags& flags) {
         "run `faultrig client test python3 client.py {node} {address}:{port}`, or give "
         "a target.toml");
   }
-  live::Trial trial;
+  live::ClientTestConfig trial;
   trial.workload = flags.workload;
   trial.server = flags.server;
   trial.withhold_for = parse_duration(flags.patience, "--timeout");
   const bool is_manifest = flags.command.size() == 1 && names_manifest(flags.command.front());
   trial.maker = is_manifest ? clients_of_manifest(flags.command.front(), trial.workload)
                             : clients_of_command(flags.command);
-  trial.tell = print_step;
-  const bool is_well = live::try_clients(trial);
+  trial.on_step = print_step;
+  const bool is_well = live::run_client_test(trial);
   fmt::print("{}\n", is_well ? "this client can be used in runs"
                              : "this client would cause wrong verdicts or useless runs");
   return is_well ? ExitCode::valid : ExitCode::anomaly;

@@ -61,7 +61,7 @@ std::unique_ptr<CompactTransactions> transactions_of_case(const CheckCase& loade
   const Assumptions& assumptions = loaded.assumptions;
   const bool is_plain = loaded.initial.is_nil() && assumptions.has_initial_state &&
                         assumptions.order.empty() &&
-                        !begins_in_the_middle(loaded.read.history.operations());
+                        !looks_like_excerpt(loaded.read.history.operations());
   return is_plain ? compact_transactions(*loaded.compact) : nullptr;
 }
 
@@ -115,7 +115,7 @@ std::optional<Verdict> judge_compact_case(const CheckCase& loaded, const CheckFl
                                           const std::function<void()>& expand) {
   std::optional<Verdict> verdict;
   std::unique_ptr<CompactTransactions> transactions;
-  IsolationAnswer answer;
+  IsolationResult answer;
   try {
     if (!loaded.checker.empty()) {
       // Only the usual checkers know invariants.

@@ -98,7 +98,7 @@ ExitCode diff_command(const DiffFlags& flags) {
   };
   const SuiteResults before = results(flags.before), after = results(flags.after);
   const SuiteChanges changes = changes_between(before, after);
-  fmt::print("{}", changes_in_words(changes));
+  fmt::print("{}", describe_suite_changes(changes));
   return has_new_anomaly(changes) ? ExitCode::anomaly : ExitCode::valid;
 }
 

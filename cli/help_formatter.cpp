@@ -107,16 +107,16 @@ class HelpFormatter final : public CLI::Formatter {
 
   // A flag's first long name is its usual one; further ones are old names, which stay hidden.
   std::string make_option(const CLI::Option* option, bool is_positional) const override {
-    std::string name = is_positional ? type_words(*option) : option->get_name();
+    std::string name = is_positional ? value_placeholder(*option) : option->get_name();
     if (!is_positional && !option->get_snames().empty() && !option->get_lnames().empty()) {
       name = fmt::format("-{}, {}", option->get_snames().front(), name);
     }
     if (!is_positional && option->get_type_size() != 0) {
-      name += " " + (has_many_words(*option) ? "NAME" : type_words(*option));
+      name += " " + (has_many_words(*option) ? "NAME" : value_placeholder(*option));
     }
     if (is_positional && option->get_expected_max() > 1) name += "...";
     std::string about = make_option_desc(option);
-    if (has_many_words(*option)) about += ". One of " + listed(type_words(*option));
+    if (has_many_words(*option)) about += ". One of " + listed(value_placeholder(*option));
     if (option->get_type_size() != 0 && !option->get_default_str().empty()) {
       about += " [" + option->get_default_str() + "]";
     }
@@ -130,7 +130,9 @@ class HelpFormatter final : public CLI::Formatter {
     return fmt::format("  {:<{}}{}", name, column - 2, help.substr(column));
   }
 
-  static bool has_many_words(const CLI::Option& option) { return type_words(option).size() > 60; }
+  static bool has_many_words(const CLI::Option& option) {
+    return value_placeholder(option).size() > 60;
+  }
   // "{a,b}" as text that can be wrapped.
   static std::string listed(const std::string& words) {
     return strings::replace_all(words.substr(1, words.size() - 2), ",", ", ");
@@ -145,7 +147,7 @@ void shape_help(CLI::App& app, std::size_t width) {
   app.formatter(std::make_shared<HelpFormatter>(width));
 }
 
-std::string type_words(const CLI::Option& option) {
+std::string value_placeholder(const CLI::Option& option) {
   const std::string type = option.get_type_name();
   const std::size_t begin = type.find('{');
   return begin == std::string::npos ? type.substr(0, type.find(':')) : type.substr(begin);

@@ -17,7 +17,7 @@ void shape_help(CLI::App& app, std::size_t width);
 
 // Returns the placeholder for an option's value, such as "TIME" or "{yes,no,auto}". Numeric ranges
 // are left to the error messages.
-std::string type_words(const CLI::Option& option);
+std::string value_placeholder(const CLI::Option& option);
 
 // An example of a command, for its `--help` and for the man page.
 struct Example {

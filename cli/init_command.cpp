@@ -89,10 +89,10 @@ std::string compose_file_in(const fs::path& folder, InitializedSuite& result) {
     result.advice.push_back(fmt::format("suite.toml tests {}, which needs root and Docker.", name));
     try {
       const live::Services services = live::read_compose_file(folder / name);
-      const std::vector<std::string> offer = live::lines_for_application(services);
+      const std::vector<std::string> offer = live::suggest_application_settings(services);
       if (services.wish.ask.empty() && !offer.empty()) {
         result.advice.push_back("To test the application and not only its database, " +
-                                live::lines_to_add(offer));
+                                live::x_faultrig_hint(offer));
       }
     } catch (const UsageError& error) {
       result.advice.push_back(fmt::format("It cannot run yet: {}", error.what()));

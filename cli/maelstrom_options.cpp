@@ -98,7 +98,7 @@ void understand_maelstrom(RunFlags& flags) {
   if (flags.plan.empty()) flags.fields.try_emplace("--rate", "100");
 }
 
-void understand_workload(RunPlan& plan) {
+void translate_maelstrom_workload(RunPlan& plan) {
   const bool is_program = names_program(plan.target);
   if (is_program && plan.target_options.has("topology")) {
     const std::string asked = plan.target_options.text("topology", "");
@@ -146,7 +146,7 @@ std::string flag_for(const std::string& maelstrom_flag) {
 void apply_challenge(RunFlags& flags) {
   const auto named = flags.fields.find("--challenge");
   if (named == flags.fields.end()) return;
-  const Challenge& challenge = challenge_called(named->second, {});
+  const Challenge& challenge = challenge_named(named->second, {});
   const auto set = [&](const char* flag, const std::string& value) {
     flags.fields.try_emplace(flag, value);
   };
@@ -165,9 +165,9 @@ void apply_challenge(RunFlags& flags) {
 }
 
 void check_goals(const RunPlan& plan) {
-  if (!plan.challenge.empty()) challenge_called(plan.challenge, place_of(plan, "check.challenge"));
+  if (!plan.challenge.empty()) challenge_named(plan.challenge, place_of(plan, "check.challenge"));
   place_of(plan, "check.limits").blame([&] { read_service_limits(plan.limits); });
-  if (plan.availability.empty() || availability_in(plan.availability)) return;
+  if (plan.availability.empty() || parse_availability(plan.availability)) return;
   throw place_of(plan, "check.availability")
       .error(fmt::format("availability `{}`", plan.availability),
              "write total, or a number from 0 to 1");

@@ -20,7 +20,7 @@ void understand_maelstrom(RunFlags& flags);
 
 // Translates a Maelstrom workload name into faultrig's, and adds the options that make them
 // equivalent. Options that the plan already sets are kept.
-void understand_workload(RunPlan& plan);
+void translate_maelstrom_workload(RunPlan& plan);
 
 // Returns faultrig's replacement for a flag of `maelstrom test`, or an empty string for other
 // flags.

@@ -55,7 +55,7 @@ void describe_option(std::string& page, const CLI::Option& option) {
   const bool takes_value = option.get_items_expected_max() > 0 && !option.get_positional();
   // A long list of words in one piece would be wider than a page.
   constexpr std::size_t longest = 60;
-  std::string type = type_words(option), about = option.get_description();
+  std::string type = value_placeholder(option), about = option.get_description();
   if (type.size() > longest) {
     about += ". One of " + strings::replace_all(type.substr(1, type.size() - 2), ",", ", ");
     type = "NAME";
@@ -152,7 +152,7 @@ std::string words_of(const CLI::Option& option) {
 void offer_values(const CLI::App& command, const CLI::Option& option, std::string& cases) {
   const std::string name = option.get_name();
   const std::string words = words_of(option);
-  const std::string_view kind = kind_of_words(command.get_name(), name);
+  const std::string_view kind = completion_kind(command.get_name(), name);
   if (words.empty() && kind.empty()) return;
   std::string names = fmt::format("'{} {}'", command.get_name(), name);
   for (const std::string& letter : option.get_snames()) {
@@ -168,7 +168,7 @@ std::string third_words(const CLI::App& app) {
   for (const CLI::App* command : commands_of(app)) {
     for (const CLI::App* below : commands_of(*command)) {
       for (const CLI::Option* option : options_of(*below)) {
-        const std::string_view kind = kind_of_words(command->get_name(), option->get_name(true));
+        const std::string_view kind = completion_kind(command->get_name(), option->get_name(true));
         if (!option->get_positional() || kind.empty()) continue;
         cases += fmt::format("      '{} {}') kind='{}' ;;\n", command->get_name(),
                              below->get_name(), kind);
@@ -198,7 +198,7 @@ std::string bash_completion(const CLI::App& app) {
     for (const CLI::Option* option : all_options_of(*command)) {
       if (option->get_positional() && !below.empty()) continue;
       if (option->get_positional()) {
-        const std::string_view kind = kind_of_words(command->get_name(), option->get_name(true));
+        const std::string_view kind = completion_kind(command->get_name(), option->get_name(true));
         if (kind.empty()) continue;
         arguments += fmt::format("    {}) kind='{}' ;;\n", command->get_name(), kind);
         continue;
@@ -252,7 +252,7 @@ std::string fish_completion(const CLI::App& app) {
                           command->get_name(), quoted(command->get_description()));
     for (const CLI::Option* option : all_options_of(*command)) {
       const std::string name = option->get_name(option->get_positional());
-      const std::string_view kind = kind_of_words(command->get_name(), name);
+      const std::string_view kind = completion_kind(command->get_name(), name);
       if (option->get_positional() && !kind.empty()) {
         script += fmt::format("complete -c faultrig -n '__fish_seen_subcommand_from {}' -a {}\n",
                               command->get_name(), quoted(asked_for(kind)));
@@ -337,7 +337,7 @@ std::optional<std::string> manual_page(const CLI::App& app, const std::string& k
   return generated_file(app, kind);
 }
 
-std::string_view kind_of_words(std::string_view command, std::string_view option) {
+std::string_view completion_kind(std::string_view command, std::string_view option) {
   const auto* const found = std::ranges::find_if(places, [&](const Place& place) {
     return place.command == command && place.option == option;
   });

@@ -19,7 +19,7 @@ std::optional<std::string> manual_page(const CLI::App& app, const std::string& k
 
 // Returns the kind of completions for an option or argument of a command, such as "targets" for the
 // TARGET of `run`. Returns an empty string if the value is free-form.
-std::string_view kind_of_words(std::string_view command, std::string_view option);
+std::string_view completion_kind(std::string_view command, std::string_view option);
 
 // Returns the completions of that kind, or none if it is unknown. `target` selects whose bugs and
 // options are listed. The completion scripts call this through `faultrig --words KIND [TARGET]`.

@@ -44,7 +44,7 @@ ExitCode merge_command(const MergeFlags& flags) {
   for (const std::string& name : flags.files) names.push_back(results_file(name).string());
   constexpr unsigned readers = 4;
   parallel_for(parts.size(), readers, [&](std::size_t i) { parts[i] = results_in_file(names[i]); });
-  refuse_unlike(parts, names);  // before a folder is made
+  require_mergeable(parts, names);  // before a folder is made
   const auto baseline = read_baseline(flags.outputs);
   const SuiteResults& first = parts.front();
   const std::string name =

@@ -24,7 +24,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t max_version_size = 40;
 
 void refuse_newer_lines(std::string_view text, std::int64_t known, const std::string& name) {
-  for_each_json_line(text, [&](const Value& line) { refuse_newer(line, known, name); });
+  for_each_json_line(text, [&](const Value& line) { reject_newer_format(line, known, name); });
 }
 
 // Little more than that is read: histories are long. Empty where the file cannot be read.
@@ -47,7 +47,7 @@ class Reading {
       return;
     }
     const auto refuse_value = [&](const char* name, std::int64_t known) {
-      look(name, [&] { refuse_newer(stored_value(run / name), known, name); });
+      look(name, [&] { reject_newer_format(read_optional_json(run / name), known, name); });
     };
     refuse_value("run.json", run_format);
     refuse_value("verdict.json", verdict_format);
@@ -61,7 +61,7 @@ class Reading {
     const fs::path events = run / "history.jsonl";
     const bool is_known = fs::exists(events) && knows_history(events);
     if (is_newer() && is_known) read_history(events);
-    version_ = stored_value(run / "run.json").string_or("version", "");
+    version_ = read_optional_json(run / "run.json").string_or("version", "");
   }
 
   bool is_newer() const { return !newer_.empty(); }

@@ -38,8 +38,8 @@ std::string value_of(const live::UrlTarget& target, const std::string& name) {
   return found == target.query.end() ? "" : found->second;
 }
 
-live::WebAnswer html(std::string page) {
-  live::WebAnswer answer;
+live::WebResponse html(std::string page) {
+  live::WebResponse answer;
   answer.body = std::move(page);
   return answer;
 }
@@ -168,13 +168,13 @@ fs::file_time_type start_of_run(const fs::path& run) {
 
 }  // namespace
 
-live::WebAnswer not_found(const std::string& words) {
-  live::WebAnswer answer = html(message_page("Not found", words));
+live::WebResponse not_found(const std::string& words) {
+  live::WebResponse answer = html(message_page("Not found", words));
   answer.status = 404;
   return answer;
 }
 
-live::WebAnswer RunsSite::answer(const live::UrlTarget& target) {
+live::WebResponse RunsSite::answer(const live::UrlTarget& target) {
   if (target.path == "/") return list(target);
   if (target.path == "/compare") return compare(target);
   constexpr std::string_view runs = "/run/";
@@ -182,14 +182,14 @@ live::WebAnswer RunsSite::answer(const live::UrlTarget& target) {
   return not_found("There is no page " + target.path);
 }
 
-live::WebAnswer RunsSite::list(const live::UrlTarget& target) {
+live::WebResponse RunsSite::list(const live::UrlTarget& target) {
   RunFilter filter{value_of(target, "q"), value_of(target, "state"), value_of(target, "target"), 0};
   const std::string page = value_of(target, "page");
   std::from_chars(page.data(), page.data() + page.size(), filter.page);
   return html(runs_page(summaries_.all(), filter, runs_.string()));
 }
 
-live::WebAnswer RunsSite::compare(const live::UrlTarget& target) {
+live::WebResponse RunsSite::compare(const live::UrlTarget& target) {
   const fs::path a = summaries_.folder_of(value_of(target, "a"));
   const fs::path b = summaries_.folder_of(value_of(target, "b"));
   if (a.empty() || b.empty()) {
@@ -199,37 +199,37 @@ live::WebAnswer RunsSite::compare(const live::UrlTarget& target) {
   return html(comparison_page(summaries_.one(a), summaries_.one(b)));
 }
 
-live::WebAnswer RunsSite::part_of_run(const std::string& path) {
+live::WebResponse RunsSite::part_of_run(const std::string& path) {
   const std::size_t slash = path.find('/');
   const fs::path run = summaries_.folder_of(path.substr(0, slash));
   if (run.empty()) return not_found("There is no run " + path.substr(0, slash));
   if (slash == std::string::npos) {
-    live::WebAnswer answer;
+    live::WebResponse answer;
     answer.status = 303;
     answer.location = "/run/" + live::url_encoded(path) + "/";
     return answer;
   }
   const std::string file = path.substr(slash + 1);
   if (file.empty()) return page_of(run, is_running(run));
-  if (file == "payload") return news_of(run, is_running(run));
+  if (file == "payload") return live_update_of(run, is_running(run));
   const bool is_shown = std::ranges::count(shown_files, file) > 0 &&
                         fs::is_regular_file(fs::symlink_status(run / file));
   if (!is_shown) return not_found("The run has no " + file + " to show.");
-  live::WebAnswer answer;
+  live::WebResponse answer;
   answer.body = read_file(run / file);
   answer.type = "text/plain; charset=utf-8";
   return answer;
 }
 
-live::WebAnswer page_of(const fs::path& run, bool is_running) {
+live::WebResponse page_of(const fs::path& run, bool is_running) {
   const bool has_page = fs::is_regular_file(fs::symlink_status(run / "report.html"));
   if (const auto newer = has_page ? std::nullopt : page_of_newer_run(run)) {
-    live::WebAnswer answer = html(*newer);
+    live::WebResponse answer = html(*newer);
     answer.policy = page_policy(false);
     return answer;
   }
   if (is_running) {
-    live::WebAnswer answer = html(html_report(Running(run).report()));
+    live::WebResponse answer = html(html_report(Running(run).report()));
     answer.policy = page_policy(true);
     return answer;
   }
@@ -240,13 +240,13 @@ live::WebAnswer page_of(const fs::path& run, bool is_running) {
                                  "it recorded, run `faultrig check --html report.html {}`.",
                                  shell_word(run.string()))));
   }
-  live::WebAnswer answer = html(read_file(run / "report.html"));
+  live::WebResponse answer = html(read_file(run / "report.html"));
   answer.policy = policy_of(answer.body);
   return answer;
 }
 
-live::WebAnswer news_of(const fs::path& run, bool is_running) {
-  live::WebAnswer answer;
+live::WebResponse live_update_of(const fs::path& run, bool is_running) {
+  live::WebResponse answer;
   if (!is_running) {
     answer.status = 204;
     return answer;

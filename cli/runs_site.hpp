@@ -43,23 +43,23 @@ class RunSummaries {
 class RunsSite {
  public:
   explicit RunsSite(const std::filesystem::path& runs) : runs_(runs), summaries_(runs) {}
-  live::WebAnswer answer(const live::UrlTarget& target);
+  live::WebResponse answer(const live::UrlTarget& target);
 
  private:
-  live::WebAnswer list(const live::UrlTarget& target);
-  live::WebAnswer compare(const live::UrlTarget& target);
-  live::WebAnswer part_of_run(const std::string& path);
+  live::WebResponse list(const live::UrlTarget& target);
+  live::WebResponse compare(const live::UrlTarget& target);
+  live::WebResponse part_of_run(const std::string& path);
 
   std::filesystem::path runs_;
   RunSummaries summaries_;
 };
 
 // Returns the report of a run, which is partial while the run is in progress.
-live::WebAnswer page_of(const std::filesystem::path& run, bool is_running);
+live::WebResponse page_of(const std::filesystem::path& run, bool is_running);
 // Returns the data that the page polls for during a run, or status 204 once the run has ended.
-live::WebAnswer news_of(const std::filesystem::path& run, bool is_running);
+live::WebResponse live_update_of(const std::filesystem::path& run, bool is_running);
 // Returns a 404 response with this message.
-live::WebAnswer not_found(const std::string& words);
+live::WebResponse not_found(const std::string& words);
 
 // Returns the run folders that `faultrig list runs` and `faultrig serve` show, the oldest first:
 // those in `runs`, and those that live searches have kept in searches/SEARCH/NUMBER/RUN. It leaves

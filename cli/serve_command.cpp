@@ -55,8 +55,8 @@ fs::path newest_in(const fs::path& runs) {
   return newest;
 }
 
-live::WebAnswer page_of_beginning() {
-  live::WebAnswer answer;
+live::WebResponse page_of_beginning() {
+  live::WebResponse answer;
   answer.body = waiting_page("The run is starting", "Its nodes are being started.");
   return answer;
 }
@@ -66,7 +66,7 @@ class Follower {
   Follower(fs::path runs, int lifeline)
       : runs_(std::move(runs)), before_(newest_in(runs_)), lifeline_(lifeline) {}
 
-  live::WebAnswer answer(const live::UrlTarget& target) {
+  live::WebResponse answer(const live::UrlTarget& target) {
     last_asked_ = SteadyClock::now();
     const fs::path run = newest_in(runs_);
     // Its folder comes first, then what is planned.
@@ -76,7 +76,7 @@ class Follower {
                            : page_of_beginning();
     }
     const bool is_running = !fs::exists(run / "report.html") && !has_hung_up(lifeline_);
-    if (target.path == "/payload") return news_of(run, is_running);
+    if (target.path == "/payload") return live_update_of(run, is_running);
     if (target.path != "/") return not_found("Not found. The live report is at /");
     has_told_all_ = !is_running;  // the page of a run that has ended needs nobody any more
     return page_of(run, is_running);

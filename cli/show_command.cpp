@@ -34,7 +34,8 @@ std::string browser() {
 // it failed.
 bool opens(const std::string& program, const fs::path& page) {
   try {
-    return live::run_to_end({program, page.string()}, live::ChildOutput::nothing).exit_code == 0;
+    return live::run_child_process({program, page.string()}, live::ChildOutput::nothing)
+               .exit_code == 0;
   } catch (const EnvironmentError&) {
     return false;
   }

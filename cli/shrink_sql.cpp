@@ -44,7 +44,7 @@ struct SqlRunToShrink {
   const NotIsolated& evidence;
   std::chrono::milliseconds budget;
 
-  ExitCode shrink_each_anomaly(const PlaySql& play) const {
+  ExitCode shrink_each_anomaly(const SqlReplayFunction& play) const {
     using std::chrono::steady_clock;
     const Interruption interruption;
     const auto end = steady_clock::now() + budget;
@@ -106,8 +106,9 @@ std::optional<ExitCode> shrink_sql_run(const StoredRun& stored, const ShrinkFlag
     const auto* evidence = std::get_if<NotIsolated>(&verdict.evidence);
     if (verdict.validity != Validity::invalid || evidence == nullptr || !transcript) continue;
     const SqlRunToShrink work{flags, folder, run, *transcript, *evidence, budget};
-    return with_sql_cluster(stored, {.program = flags.program, .quiet = true},
-                            [&](const PlaySql& play) { return work.shrink_each_anomaly(play); });
+    return with_sql_cluster(
+        stored, {.program = flags.program, .quiet = true},
+        [&](const SqlReplayFunction& play) { return work.shrink_each_anomaly(play); });
   }
   throw UsageError(fmt::format("`{}` has no anomaly of transactions to turn into a script",
                                stored.folder.string()),

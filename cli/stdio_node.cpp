@@ -116,13 +116,13 @@ std::string init_line(InitForm form, const Arguments& arguments) {
     Start start;
     start.self = arguments.host.self;
     for (const auto& [name, address] : arguments.host.peers) start.nodes.push_back(name);
-    return live::to_program(1, Clocks(NodeTime(0)), start, arguments.settings);
+    return live::encode_program_input(1, Clocks(NodeTime(0)), start, arguments.settings);
   }
   const Value body = Value::map({{"type", "init"},
-                                 {"msg_id", host::init_number},
+                                 {"msg_id", host::init_msg_id},
                                  {"node_id", arguments.host.self},
                                  {"node_ids", names_value(names_of_nodes(arguments))}});
-  return to_line({host::greeter_name, arguments.host.self, body}) + "\n";
+  return to_line({host::init_sender_name, arguments.host.self, body}) + "\n";
 }
 
 // A program that runs, and the first that it said.
@@ -132,22 +132,22 @@ struct Met {
   std::string early_line = {};  // said before init_ok, with its newline; empty: that came first
 };
 
-// Kits leave out who sends. Throws ProtocolBreach for what is no message.
+// Kits leave out who sends. Throws SteppedProtocolError for what is no message.
 Message first_message(const std::string& line, const NodeName& self) {
   try {
     return message_from_line(line);
   } catch (const JsonError&) {
-    const live::ProgramLine said = live::from_program(line, self);
-    if (const auto* introduction = std::get_if<live::Introduction>(&said)) {
-      return {self, host::greeter_name,
+    const live::ProgramLine said = live::parse_program_line(line, self);
+    if (const auto* introduction = std::get_if<live::InitResponse>(&said)) {
+      return {self, host::init_sender_name,
               Value::map({{"type", "init_ok"},
-                          {"in_reply_to", host::init_number},
+                          {"in_reply_to", host::init_msg_id},
                           {"stepped", introduction->is_stepped}})};
     }
     const auto* effect = std::get_if<Effect>(&said);
     const auto* send = effect == nullptr ? nullptr : std::get_if<SendEffect>(effect);
     if (send != nullptr) return send->message;
-    throw live::ProtocolBreach("its first message is not init_ok");
+    throw live::SteppedProtocolError("its first message is not init_ok");
   }
 }
 
@@ -160,9 +160,9 @@ Met hear_first_line(std::unique_ptr<live::ProgramProcess> process, const NodeNam
 }
 
 Met meet(live::ProgramPool& pool, const Arguments& arguments, InitForm form) {
-  std::unique_ptr<live::ProgramProcess> process = pool.take(arguments.command);
-  process->ask(init_line(form, arguments), {time_to_start, time_to_start});
-  if (!process->speaks_by(live::ProgramProcess::Clock::now() + time_without_remark)) {
+  std::unique_ptr<live::ProgramProcess> process = pool.acquire(arguments.command);
+  process->send_request(init_line(form, arguments), {time_to_start, time_to_start});
+  if (!process->wait_for_output(live::ProgramProcess::Clock::now() + time_without_remark)) {
     host::log_line(arguments.host.self,
                    fmt::format("the program has printed nothing for {} s; it must reply to `init` "
                                "with init_ok and flush its output after every line",
@@ -203,8 +203,8 @@ std::vector<std::string> greetings(const Arguments& arguments) {
   const Value neighbours = topology_of(asked->second.as_string(), names_of_nodes(arguments));
   if (neighbours.is_nil()) return {};
   const Value body = Value::map(
-      {{"type", "topology"}, {"msg_id", host::init_number + 1}, {"topology", neighbours}});
-  return {to_line({host::greeter_name, arguments.host.self, body})};
+      {{"type", "topology"}, {"msg_id", host::init_msg_id + 1}, {"topology", neighbours}});
+  return {to_line({host::init_sender_name, arguments.host.self, body})};
 }
 
 int run(const Arguments& arguments) {
@@ -222,8 +222,8 @@ int run(const Arguments& arguments) {
   host::PlainProgram program{process.input(), process.output(),
                              met.early_line + process.take_received(), met.early_line.empty(),
                              greetings(arguments)};
-  program.how_it_ended = [&] { return process.how_it_ended("it closed its standard output").how; };
-  program.look = [&] { process.refuse_forks(); };
+  program.describe_exit = [&] { return process.how_it_ended("it closed its standard output").how; };
+  program.check_health = [&] { process.check_process_count(); };
   return host::run_plain_program(std::move(program), arguments.host);
 }
 

@@ -75,15 +75,15 @@ std::vector<NodeEvent> events_in_logs(const fs::path& run, const Asked& asked, R
     }
   };
   LogWatch patterns(asked.manifest);
-  patterns.tell(keep);
+  patterns.set_event_sink(keep);
   patterns.on_unread([&](const NodeName& node, const std::string& event, std::string_view why) {
     watch.note_unread(node, event, now, why);
   });
   TraceContinuity continuity;
   for (const StoredLog& log : logs_of_run(run)) {
     std::optional<std::string> last;  // it waits, since the last line of a log may be unfinished
-    each_line(log, 0, [&](std::string_view line, Time at) {
-      if (last) patterns.take(log.node, *last);
+    for_each_log_line(log, 0, [&](std::string_view line, Time at) {
+      if (last) patterns.take_line(log.node, *last);
       now = at;
       if (!log.is_trace) {
         last = line;
@@ -99,7 +99,7 @@ std::vector<NodeEvent> events_in_logs(const fs::path& run, const Asked& asked, R
     });
     if (!last) continue;
     std::uint64_t end = fs::file_size(log.file) - 1;
-    if (read_from(log.file, end).ends_with('\n')) patterns.take(log.node, *last);
+    if (read_from(log.file, end).ends_with('\n')) patterns.take_line(log.node, *last);
   }
   std::ranges::stable_sort(events, {}, &NodeEvent::at);
   return events;
@@ -120,7 +120,8 @@ void each_line_of(const fs::path& file, const std::function<void(std::string_vie
   const bool is_encoded =
       head.starts_with("\x1F\x8B") || head.starts_with("\xFF\xFE") || head.starts_with("\xFE\xFF");
   if (!is_encoded && (head.find('\n') != head.npos || head.find('\r') == head.npos)) {
-    return each_line({"", false, file, {{}}}, 0, [&](std::string_view line, Time) { take(line); });
+    return for_each_log_line({"", false, file, {{}}}, 0,
+                             [&](std::string_view line, Time) { take(line); });
   }
   const std::string content = read_file(file);
   std::string storage;
@@ -144,9 +145,9 @@ void take_log(const fs::path& file, const TargetManifest& manifest, LogWatch& pa
     if (!event) {
       const std::string name = event_named_in(line);
       if (!manifest.events.contains(name)) {
-        rule_checker.note_unread(node, name, line_number, "is not valid JSON");
+        rule_checker.note_unparsed(node, name, line_number, "is not valid JSON");
       }
-      return patterns.take(node, std::string(line));
+      return patterns.take_line(node, std::string(line));
     }
     const bool is_numbered = event->fields.find("seq") != nullptr;
     if (is_numbered && continuity.take(*event) == TraceContinuity::Place::gap)
@@ -159,17 +160,17 @@ void take_log(const fs::path& file, const TargetManifest& manifest, LogWatch& pa
 
 Verdict check_logs(const std::vector<std::string>& files, const std::string& rules) {
   const Asked asked = read_asked(rules, RunPlan());
-  RuleJudge::Hearing hearing;
+  RuleJudge::Context hearing;
   hearing.nodes = files.size();
-  hearing.is_ordered = hearing.tells_time = false;
+  hearing.is_ordered = hearing.has_timestamps = false;
   RuleJudge rule_checker(asked.rules, hearing);
   Time line_number{};
   LogWatch patterns(asked.manifest);
-  patterns.tell([&](const TraceEvent& event) {
+  patterns.set_event_sink([&](const TraceEvent& event) {
     rule_checker.take({event.node, event.event, event.fields, line_number});
   });
   patterns.on_unread([&](const NodeName& node, const std::string& event, std::string_view why) {
-    rule_checker.note_unread(node, event, line_number, why);
+    rule_checker.note_unparsed(node, event, line_number, why);
   });
   std::vector<std::string> sorted = files;  // functions in Lua see the order of the logs
   std::ranges::stable_sort(sorted, {}, node_of_log);
@@ -184,7 +185,7 @@ Verdict check_logs(const std::vector<std::string>& files, const std::string& rul
   Verdict verdict;
   verdict.checker = checks::invariants;
   verdict.procedure = fmt::format("over {} logs", files.size());
-  verdict.reasons = rule_checker.not_judged();
+  verdict.reasons = rule_checker.unchecked_rules();
   verdict.validity = verdict.reasons.empty() ? Validity::valid : Validity::unknown;
   if (rule_checker.broken().empty()) return verdict;
   verdict.validity = Validity::invalid;

@@ -102,11 +102,11 @@ SuiteResults earlier_results(const SuiteFlags& flags, const Suite& suite) {
   folders.resize(std::min(folders.size(), most));
   for (const fs::path& folder : folders) {
     // What a suite had to do when it began does not change because some of it is done.
-    if (flags.resume && may_go_on(folder)) continue;
+    if (flags.resume && is_resumable_suite(folder)) continue;
     SuiteResults older = results_in_file(folder);
-    const bool is_whole =
-        older.selection.empty() && older.shards.empty() && count_of(older, Standing::not_run) == 0;
-    add_older(earlier, std::move(older));
+    const bool is_whole = older.selection.empty() && older.shards.empty() &&
+                          count_of(older, CellStatus::not_run) == 0;
+    add_older_results(earlier, std::move(older));
     if (is_whole) break;
   }
   return earlier;
@@ -263,7 +263,7 @@ ExitCode suite_command(const SuiteFlags& given) {
   const auto baseline = read_baseline(flags.outputs);
   const std::vector<Cell> selected = selected_cells(flags, suite, earlier);
   if (!flags.quiet) {
-    for (const std::string& doubt : suite.doubts) fmt::print(stderr, "{}\n", doubt);
+    for (const std::string& doubt : suite.warnings) fmt::print(stderr, "{}\n", doubt);
   }
   if (selected.empty()) {
     fmt::print("nothing selected: {}\n", why_nothing(flags, suite));
@@ -272,12 +272,12 @@ ExitCode suite_command(const SuiteFlags& given) {
   // May be empty: then there is nothing to do here, and `merge` is told so.
   const std::vector<Cell> cells = cells_of_shard(flags, selected);
   std::set<std::string> failed;
-  for (const CellResult* cell : bad_news(earlier)) failed.insert(cell->id);
+  for (const CellResult* cell : failing_cells(earlier)) failed.insert(cell->id);
   // What cannot run is refused before anything is written.
   SuiteRunOptions options = run_options(flags, suite);
   std::vector<PlannedCell> planned = plan_cells(suite, most_valuable_first(cells, failed));
   SuiteFolder folder = folder_for(flags, suite);
-  for (PlannedCell& cell : planned) give_seed(cell, folder.head().seed);
+  for (PlannedCell& cell : planned) assign_cell_seed(cell, folder.head().seed);
   if (!flags.quiet) {
     fmt::print(stderr, "{}: {} on {}; results in {}\n", folder_name(suite),
                counted(cells.size(), "cell"), counted(options.cores, "core"),
@@ -292,7 +292,7 @@ ExitCode suite_command(const SuiteFlags& given) {
     options.on_result = std::bind_front(&SuiteDisplay::ended, &display);
     options.progress = std::bind_front(&SuiteDisplay::tick, &display);
     SuiteRun(folder, planned, options).run();
-    folder.forget_what_copies_left();
+    folder.remove_worker_files();
     display.finish();
     interruption = options.cancellation.reason().why;
   }

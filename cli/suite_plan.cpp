@@ -78,7 +78,7 @@ PlannedCell plan_combination(const RunFlags& flags) {
   command.emplace_back("--quiet");
   planned.command = std::make_shared<const std::vector<std::string>>(std::move(command));
   if (!planned.backend.is_simulated) {
-    planned.usual = experiment.plan.duration;
+    planned.min_duration = experiment.plan.duration;
   } else if (behind_stdio(experiment.manifest.command).empty()) {
     // The programs of other simulated nodes belong to the process that started them.
     planned.runner = make_runner(std::move(experiment), output_options(flags));
@@ -117,7 +117,7 @@ std::vector<PlannedCell> plan_cells(const Suite& suite, const std::vector<Cell>&
                    "", suite.file, 1, 1);
 }
 
-void give_seed(PlannedCell& cell, std::uint64_t suite_seed) {
+void assign_cell_seed(PlannedCell& cell, std::uint64_t suite_seed) {
   cell.seed = cell.cell.seed.value_or(fresh_seed(suite_seed, cell.cell.id));
 }
 

@@ -15,6 +15,6 @@ namespace faultrig {
 std::vector<PlannedCell> plan_cells(const Suite& suite, const std::vector<Cell>& cells);
 
 // Sets `cell.seed` to the cell's fixed seed, or else to one derived from `suite_seed`.
-void give_seed(PlannedCell& cell, std::uint64_t suite_seed);
+void assign_cell_seed(PlannedCell& cell, std::uint64_t suite_seed);
 
 }  // namespace faultrig

@@ -70,16 +70,16 @@ void write_files(const SuiteResults& results, const std::filesystem::path& folde
 // What did not pass, and last what was not run.
 std::vector<SuiteProblem> all_to_tell(const SuiteResults& results) {
   std::vector<SuiteProblem> problems = problems_of(results);
-  SuiteProblem not_run{"", Standing::not_run, {}};
+  SuiteProblem not_run{"", CellStatus::not_run, {}};
   for (const CellResult& cell : results.cells) {
-    if (cell.standing == Standing::not_run) not_run.cells.push_back(&cell);
+    if (cell.status == CellStatus::not_run) not_run.cells.push_back(&cell);
   }
   if (!not_run.cells.empty()) problems.push_back(std::move(not_run));
   return problems;
 }
 
 void print_problem(const SuiteProblem& problem) {
-  std::string_view title = outcome_name(problem.standing);
+  std::string_view title = outcome_name(problem.status);
   const auto print_line = [&](const std::string& text) {
     fmt::print("  {:<15} {}\n", title, text);
     title = "";
@@ -96,8 +96,8 @@ constexpr std::size_t max_reported_passes =
     500;  // of a suite with more cells, passes are only counted
 
 std::string word_of(const CellResult& result) {
-  if (result.standing == Standing::anomaly) return "INVALID";
-  return std::string(outcome_name(result.standing));
+  if (result.status == CellStatus::anomaly) return "INVALID";
+  return std::string(outcome_name(result.status));
 }
 
 std::string figures(const CellResult& result) {
@@ -145,10 +145,10 @@ ExitCode write_suite_reports(const SuiteResults& results, const std::filesystem:
 }
 
 void print_suite(const SuiteResults& results, const std::filesystem::path& folder, bool is_quiet) {
-  const auto bad = bad_news(results);
+  const auto bad = failing_cells(results);
   // First what is long: a log is read from its end.
   const auto first = std::find_if(bad.begin(), bad.end(), [](const CellResult* cell) {
-    return cell->standing >= Standing::environment && !cell->story.empty();
+    return cell->status >= CellStatus::environment && !cell->story.empty();
   });
   if (first != bad.end() && !is_quiet) {
     // The story may be long, and ends with the command.
@@ -159,8 +159,8 @@ void print_suite(const SuiteResults& results, const std::filesystem::path& folde
   std::string verdict(is_quiet ? verdict_of(results) : outcome_name(results));
   std::transform(verdict.begin(), verdict.end(), verdict.begin(),
                  [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-  fmt::print("{}: {} in {}  ({})\n", verdict, counts_in_words(results),
-             duration_words(results.seconds), folder.string());
+  fmt::print("{}: {} in {}  ({})\n", verdict, describe_cell_counts(results),
+             format_elapsed_seconds(results.seconds), folder.string());
   if (is_quiet) return;
   const std::vector<SuiteProblem> problems = all_to_tell(results);
   for (std::size_t i = 0; i < std::min(problems.size(), told_problems); ++i) {
@@ -173,7 +173,7 @@ void print_suite(const SuiteResults& results, const std::filesystem::path& folde
   std::fflush(stdout);
 }
 
-std::string duration_words(double seconds) {
+std::string format_elapsed_seconds(double seconds) {
   if (seconds < 60) return fmt::format("{:.1f} s", seconds);
   const long whole = std::lround(seconds);
   if (whole < 3600) return fmt::format("{} min {} s", whole / 60, whole % 60);
@@ -186,11 +186,11 @@ SuiteDisplay::SuiteDisplay(std::size_t cells, bool is_quiet)
 void SuiteDisplay::ended(const CellResult& result) {
   ++done_;
   last_end_ = std::chrono::steady_clock::now();
-  const bool is_good = is_good_news(result.standing);
+  const bool is_good = is_passing_status(result.status);
   if (!is_good) ++bad_;
   if (is_quiet_ || (is_good && (is_live_ || cells_ > max_reported_passes))) return;
   fmt::print(stderr, "{}{:<9} {}  {}  {}\n", is_live_ ? "\r\033[K" : "", word_of(result), result.id,
-             duration_words(result.seconds), figures(result));
+             format_elapsed_seconds(result.seconds), figures(result));
 }
 
 std::string SuiteDisplay::counts(std::size_t running) const {
@@ -203,7 +203,7 @@ std::string SuiteDisplay::counts(std::size_t running) const {
     const double all = Seconds(last_end_ - start_).count() / static_cast<double>(done_) *
                        static_cast<double>(cells_);
     const double left = all - Seconds(std::chrono::steady_clock::now() - start_).count();
-    if (left >= 60) text += fmt::format("  about {} left", duration_words(left));
+    if (left >= 60) text += fmt::format("  about {} left", format_elapsed_seconds(left));
     if (left >= 1 && left < 60) text += fmt::format("  about {:.0f} s left", left);
   }
   return text;

@@ -58,6 +58,6 @@ class SuiteDisplay {
 };
 
 // Formats a duration as "1 min 20 s" or "8.3 s".
-std::string duration_words(double seconds);
+std::string format_elapsed_seconds(double seconds);
 
 }  // namespace faultrig

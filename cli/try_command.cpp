@@ -227,7 +227,7 @@ class Tryout final : public RunObserver {
     if (event.type == EventType::invoke && event.f == "add") ++sent_elements_[event.value];
     if (is_done_ || event.type == EventType::invoke) return;
     const std::vector<TriedExchange> wire = std::exchange(wire_, {});
-    const std::string word(error_word(event.error.value_or("")));
+    const std::string word(error_prefix(event.error.value_or("")));
     const bool is_mistake = word.starts_with("malformed") || word == "not-supported";
     has_success_ = has_success_ || event.type == EventType::ok;
     not_before_ = event.time + (event.type == EventType::ok ? Duration() : try_pause);
@@ -288,7 +288,7 @@ class Tryout final : public RunObserver {
   // The workload's own requests, until the check of the setup that every run makes has decided.
   // Each kind is printed once with each outcome, and so is the request that completes the check.
   void see_checked(const Event& event, const std::vector<TriedExchange>& wire, bool is_mistake) {
-    const std::string_view word = event.error ? error_word(*event.error) : "";
+    const std::string_view word = event.error ? error_prefix(*event.error) : "";
     if (word == cut_off_word) return;
     if (is_mistake) problem_ = problem_with({}, event, is_http_);
     is_done_ = is_mistake || (setup_->has_passed() && (!is_counter_ || event.f == "read"));

@@ -61,7 +61,7 @@ void judge_target(std::string_view what, std::string_view unit, std::optional<do
 
 }  // namespace
 
-const Challenge& challenge_called(const std::string& name, const SourcePlace& place) {
+const Challenge& challenge_named(const std::string& name, const SourcePlace& place) {
   const auto* const found = std::ranges::find(challenges, name, &Challenge::name);
   if (found != std::end(challenges)) return *found;
   std::vector<std::string> known;

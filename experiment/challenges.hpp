@@ -28,7 +28,7 @@ struct Challenge {
 };
 
 // Returns the challenge of this name. Throws UsageError, located at `place`, if there is none.
-const Challenge& challenge_called(const std::string& name, const SourcePlace& place);
+const Challenge& challenge_named(const std::string& name, const SourcePlace& place);
 
 // Makes the plan wait ten seconds without requests and then read once, as Maelstrom does. Polling
 // until the nodes agree would refresh a node that reads stale data or gossips only when it gets a

@@ -69,7 +69,7 @@ bool may_await_items(std::span<const Operation> before, std::span<const Operatio
     const std::string error = operation.error.value_or("");
     return operation.f == "dequeue" &&
            (transport_failure_of(error) == TransportFailure::timed_out ||
-            error_word(error) == cut_off_word || http_status_in(error) / 100 == 4);
+            error_prefix(error) == cut_off_word || http_status_in(error) / 100 == 4);
   };
   if (unserved.empty() || !std::ranges::all_of(unserved, may_mean_empty)) return false;
   std::set<Value> waiting;

@@ -27,7 +27,7 @@ void doubt_fickle_nodes(const RunRecord& record, Judgement& judgement) {
   for (const NodeRecord& node : record.nodes) {
     if (!node.end_causes.contains(EndCause::differing_answers)) continue;
     const std::string& how = node.deaths.empty() ? node.down_at_end : node.deaths.back();
-    doubt_anomalies(node.name + " is not deterministic: " + how, judgement);
+    downgrade_anomalies(node.name + " is not deterministic: " + how, judgement);
     return;
   }
 }
@@ -48,7 +48,7 @@ void doubt_misread_redirects(const RunRecord& record, Judgement& judgement) {
   if (judgement.validity != Validity::invalid ||
       !std::ranges::all_of(judgement.verdicts, is_explained))
     return;
-  doubt_anomalies(
+  downgrade_anomalies(
       "redirected requests took effect; move their status from `client.refusals` to `client.done`",
       judgement, UnknownCause::undecided);
 }
@@ -72,7 +72,7 @@ void doubt_backlog_without_work(const RunRecord& record, Judgement& judgement) {
       !std::ranges::all_of(judgement.verdicts, is_explained)) {
     return;
   }
-  doubt_anomalies(
+  downgrade_anomalies(
       "an eventual invariant never held, but no work was seen either; check that every "
       "worker runs, and try the requests with faultrig try",
       judgement, UnknownCause::undecided);
@@ -96,7 +96,7 @@ void doubt_failed_membership_command(const RunRecord& record, Judgement& judgeme
            "{\"error\":\"", "{\"error\": \"", "unauthorized", "forbidden", "bad request"});
     };
     if (responses.empty() || !std::ranges::all_of(responses, is_error)) continue;
-    return doubt_anomalies(
+    return downgrade_anomalies(
         fmt::format("a command under [membership] exited with 0, but seems to have failed ({}); it "
                     "must succeed only if the change was made",
                     printable(to_text(*responses.front()), 240)),
@@ -135,10 +135,10 @@ void check_goals(JudgedRun& run) {
   }
   if (!run.record.main_ended || run.history.operations().empty()) return;
   if (!plan.availability.empty()) {
-    add(check_availability(run, availability_in(plan.availability).value_or(0)));
+    add(check_availability(run, parse_availability(plan.availability).value_or(0)));
   }
   if (plan.challenge.empty()) return;
-  const Challenge& challenge = challenge_called(plan.challenge, place_of(plan, "check.challenge"));
+  const Challenge& challenge = challenge_named(plan.challenge, place_of(plan, "check.challenge"));
   if (challenge.messages > 0) add(check_challenge(run, challenge));
 }
 
@@ -167,7 +167,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
       review_leader_faults(run.record, run.history.operations(), *workload.codec);
   run.judgement = judge(run.history, workload.checkers, budget_of(run.record.plan), &run.record);
   run.service = check_evidence(run.history, *workload.codec, run.record, run.judgement);
-  doubt_losses_before_final_reads(run.record, run.history, run.judgement);
+  downgrade_losses_before_final_reads(run.record, run.history, run.judgement);
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
   doubt_misread_redirects(run.record, run.judgement);
@@ -182,8 +182,8 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   return run;
 }
 
-void doubt_losses_before_final_reads(const RunRecord& record, const History& history,
-                                     Judgement& judgement) {
+void downgrade_losses_before_final_reads(const RunRecord& record, const History& history,
+                                         Judgement& judgement) {
   const bool was_cut_short = !record.interrupted.empty() || !record.environment_error.empty();
   if (!was_cut_short && !was_still_draining(record, history.operations())) return;
   const auto may_be_late = [](const BrokenProperties::Finding& finding) {
@@ -212,7 +212,7 @@ void doubt_losses_before_final_reads(const RunRecord& record, const History& his
   }
 }
 
-void doubt_anomalies(const std::string& why, Judgement& judgement, UnknownCause cause) {
+void downgrade_anomalies(const std::string& why, Judgement& judgement, UnknownCause cause) {
   judgement.validity = Validity::unknown;
   for (Verdict& verdict : judgement.verdicts) {
     if (verdict.validity != Validity::invalid) continue;

@@ -21,8 +21,8 @@ struct JudgedRun {
   Judgement judgement;
   // How well clients were served; set if the main phase ended.
   std::optional<ServiceRecord> service;
-  Figures figures;                       // measurements of a Lua workload
-  std::vector<FigureLimit> limits = {};  // the limits that it sets on them
+  ScriptMetrics figures;                       // measurements of a Lua workload
+  std::vector<ScriptMetricLimit> limits = {};  // the limits that it sets on them
   // The faults that `review_leader_faults` has corrected since they were logged.
   std::vector<FaultRecord> corrected_faults = {};
 };
@@ -35,12 +35,12 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
 // The set checker treats the last reads of a history as final, but an element that they lack may
 // only be late. The same holds for a queue whose drain waits for late elements, also if they were
 // still arriving.
-void doubt_losses_before_final_reads(const RunRecord& record, const History& history,
-                                     Judgement& judgement);
+void downgrade_losses_before_final_reads(const RunRecord& record, const History& history,
+                                         Judgement& judgement);
 
 // Turns every invalid verdict into unknown, with `why` as the reason.
-void doubt_anomalies(const std::string& why, Judgement& judgement,
-                     UnknownCause cause = UnknownCause::not_deterministic);
+void downgrade_anomalies(const std::string& why, Judgement& judgement,
+                         UnknownCause cause = UnknownCause::not_deterministic);
 
 // Returns the limits that the plan sets for checking.
 CheckBudget budget_of(const RunPlan& plan);

@@ -217,8 +217,9 @@ class ScriptTakeover final : public RunObserver {
 
 }  // namespace
 
-RunRecord conduct(const RunPlan& original, const TargetManifest& manifest, const Script& script,
-                  const RunContext& context, const std::vector<RunObserver*>& extra_observers) {
+RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
+                  const RunScenario& script, const RunContext& context,
+                  const std::vector<RunObserver*>& extra_observers) {
   RunPlan plan =
       context.folder != nullptr ? keep_scripts(original, context.folder->path()) : original;
   Roles roles(manifest.leader_event);
@@ -238,10 +239,10 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest, const
     if (fault_lines) fault_lines->append(to_stored_line(fault));
     rules.note_fault(fault);
   };
-  const Nemesis nemesis =
-      make_nemesis(script.faults, plan.seed.value(), cluster, roles, record_fault, context.chance);
+  const Nemesis nemesis = make_nemesis(script.faults, plan.seed.value(), cluster, roles,
+                                       record_fault, context.draw_log);
   GeneratorPtr faults =
-      context.faults_ahead ? context.faults_ahead(nemesis.schedule) : nemesis.schedule;
+      context.wrap_faults ? context.wrap_faults(nemesis.schedule) : nemesis.schedule;
 
   // Adapt the workload to the target.
   Workload& workload = script.workload;
@@ -292,7 +293,7 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest, const
         &setup.emplace(plan, manifest, required_kinds_of(workload), cluster, context.folder);
   }
   parts.liars = byzantine_nodes_among(plan, manifest);
-  parts.chance = context.chance;
+  parts.chance = context.draw_log;
   parts.supervisor = &cluster;
   parts.is_simulated = is_simulated;
   // A client program is started for one node, and finds other servers by itself.
@@ -317,7 +318,7 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest, const
       (plan.expected_checker.empty() || plan.expected_checker == checks::crashes)) {
     observers.attach(stop_on_crash, parts);
   }
-  logs.serve_triggers(nemesis.triggers->names());
+  logs.watch_triggers(nemesis.triggers->names());
   logs.on_unread([&](const NodeName& node, const std::string& event, std::string_view why) {
     rules.note_unread(node, event, context.driver.now(), why);
   });
@@ -336,12 +337,12 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest, const
   if (plan.stop_on_anomaly && workload.online)
     observers.attach(stop_on_anomaly.emplace(workload), parts);
   ScriptTakeover takeover(original, plan);
-  if (context.faults_ahead) observers.attach(takeover, parts);
+  if (context.wrap_faults) observers.attach(takeover, parts);
 
   RunRecord record = run_experiment(plan, parts);
 
   // Read the rest of the logs, and add what the observers have found to the record.
-  if (log_clock) log_clock->look(context.driver.now());
+  if (log_clock) log_clock->record_sizes(context.driver.now());
   logs.read_to_end();
   if (logs.has_fallen_behind()) rules.note_delay();
   for (RunObserver* observer : extra_observers) observer->note_in(record);

@@ -18,14 +18,14 @@ struct RunContext {
   Driver& driver;
   const RunFolder* folder = nullptr;  // null if nothing is stored
   // Sees every random draw of the clients and the nemesis, and may replace its value. May be null.
-  DrawLog* chance = nullptr;
+  DrawLog* draw_log = nullptr;
   // If set, wraps the generator of faults, so that a branch can replace it during the run.
-  std::function<GeneratorPtr(GeneratorPtr)> faults_ahead = {};
+  std::function<GeneratorPtr(GeneratorPtr)> wrap_faults = {};
 };
 
 // The faults and the workload that a plan names, already parsed. The run consumes the workload's
 // generators.
-struct Script {
+struct RunScenario {
   const FaultChoice& faults;
   Workload& workload;
 };
@@ -34,7 +34,7 @@ struct Script {
 // record. The caller fills in `repeat_with`, `version` and `costs`. `extra_observers` are called in
 // the given order. Throws UsageError for a fault that the backend supports but this cluster does
 // not.
-RunRecord conduct(const RunPlan& plan, const TargetManifest& manifest, const Script& script,
+RunRecord conduct(const RunPlan& plan, const TargetManifest& manifest, const RunScenario& script,
                   const RunContext& context, const std::vector<RunObserver*>& extra_observers);
 
 }  // namespace faultrig

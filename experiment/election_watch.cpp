@@ -23,7 +23,7 @@ bool is_about_other_role(const std::string& line) {
       R"((?:bec[ao]m\w+|elected|promoted to|[-=]>|now) ?(?:an? |the )?(?:leader|primary)\b)");
   const std::string text = strings::lower_case(line);
   const auto has = [&](const char* word) { return text.find(word) != std::string::npos; };
-  if (denial.is_in(text) && !promotion.is_in(text)) return true;
+  if (denial.matches_line(text) && !promotion.matches_line(text)) return true;
   return (has("candidate") || has("follower")) && !has("lead") && !has("won") && !has("primary");
 }
 
@@ -33,7 +33,7 @@ bool is_claim_to_lead(const std::string& line, const NodeName& node) {
       R"(\b(?:[Bb]ec[ao]m\w+|[Ww]on|[Ww]ins|I am|I'm|[Ee]lected|[Ee]nter\w+|)"
       R"([Pp]romoted|(?:to|[-=]>) ?(?:LEADER|[Ll]eader))\b|)"
       R"((?:^|[^\w ] ?|now )[Ll]ead(?:er|ing) (?:in|at|for|of) )");
-  return claim.is_in(line) || line.find(node + " is ") != line.npos;
+  return claim.matches_line(line) || line.find(node + " is ") != line.npos;
 }
 
 }  // namespace
@@ -55,7 +55,7 @@ bool is_about_other_leader(const std::string& line, const NodeName& node,
         pattern->fields_in(line).value_or(Value::map({})).string_or("name", "");
     if (std::ranges::count(nodes, name) > 0) return name != node;
   }
-  return hearsay.is_in(line);
+  return hearsay.matches_line(line);
 }
 
 ElectionWatch::ElectionWatch(const TargetManifest& manifest, const RunPlan& plan)

@@ -34,11 +34,11 @@ Duration longest_silence(const RunPlan& plan) { return plan.timeout + std::chron
 // row that never do are none.
 constexpr std::uint64_t max_declined_by_chance = 100;
 
-bool is_always_declined(const KindService& kind) {
+bool is_always_declined(const OperationCounts& kind) {
   return kind.after_first_fault == 0 && kind.declined_after_first_fault >= max_declined_by_chance;
 }
 
-bool was_tried(const KindService& kind) {
+bool was_tried(const OperationCounts& kind) {
   return kind.after_first_fault > 0 ||
          (kind.declined_after_first_fault > 0 && !is_always_declined(kind));
 }
@@ -76,7 +76,7 @@ Duration longest_with_majority(std::span<const FaultRecord> faults, const Names&
   return longest;
 }
 
-using Kinds = std::map<std::string, KindService>;
+using Kinds = std::map<std::string, OperationCounts>;
 
 // Those that succeeded at all and none of which was tried after the first fault, where there are
 // no others that do the same: what one kind writes, another may have written.
@@ -94,7 +94,7 @@ Names untried(const Kinds& kinds, bool OperationRole::*does) {
 // every kind of operation has to come to that; but one that is refused for ever is a sign.
 std::set<std::string> untried_after_first_fault(const Kinds& kinds) {
   std::set<std::string> gaps;
-  for (const auto does : {&OperationRole::changes, &OperationRole::tells}) {
+  for (const auto does : {&OperationRole::changes, &OperationRole::observes}) {
     const Names names = untried(kinds, does);
     if (!names.empty()) gaps.insert(fmt::format("{}", fmt::join(names, " or ")));
   }
@@ -177,7 +177,7 @@ std::string why_too_little(const ServiceRecord& service, std::span<const Operati
       has_bursts(plan) || plan.workload == "cache"
           ? std::min<std::uint64_t>(service.seconds, seconds_with_changes(operations))
           : service.seconds;
-  const std::string seldom = why_too_seldom(
+  const std::string seldom = why_too_few_updates(
       service.served_seconds, asked - std::min(asked, seconds_of_long_faults(record)));
   return seldom.empty() ? "" : fmt::format("{}: {}", seldom, remedy);
 }
@@ -247,7 +247,7 @@ std::string why_nothing_succeeded(std::span<const Operation> operations) {
   std::map<std::string, std::uint64_t> counts;  // by the word that an error begins with
   for (const Operation& operation : operations) {
     if (operation.outcome == Outcome::ok) return "";
-    ++counts[operation.error ? printable(error_word(*operation.error), 40) : "unanswered"];
+    ++counts[operation.error ? printable(error_prefix(*operation.error), 40) : "unanswered"];
   }
   std::vector<std::string> words;
   for (const auto& [word, count] : counts) words.push_back(fmt::format("{} {}", count, word));
@@ -275,7 +275,7 @@ void doubt_unreadable_keys(std::span<const Operation> operations, const RunRecor
       continue;
     if (operation.outcome == Outcome::ok) {
       read.insert(*operation.key);
-    } else if (!read.empty() && error_word(operation.error.value_or("")) != cut_off_word) {
+    } else if (!read.empty() && error_prefix(operation.error.value_or("")) != cut_off_word) {
       failed[*operation.key].push_back(&operation);
     }
   }
@@ -304,7 +304,7 @@ void doubt_unreadable_nodes(std::span<const Operation> operations, const RunReco
     if (read.outcome == Outcome::ok) {
       (is_after_healing ? read_after : read_before).insert(read.node);
     } else if (is_after_healing &&
-               (is_unreadable_response(error) || error_word(error) == "key-does-not-exist")) {
+               (is_unreadable_response(error) || error_prefix(error) == "key-does-not-exist")) {
       failed[read.node].push_back(&read);
     }
   }
@@ -400,7 +400,7 @@ Damage damage_of(const FaultRecord& fault, const Names& nodes) {
   return damage;
 }
 
-std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds) {
+std::string why_too_few_updates(std::uint64_t served, std::uint64_t seconds) {
   const std::uint64_t most = seconds / one_second_in;
   if (served > most || most == 0) return "";
   return fmt::format("updates succeeded in only {} of {} s, but at least {} s are required", served,

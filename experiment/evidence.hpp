@@ -23,7 +23,7 @@ Verdict check_service(const ServiceRecord& service, const RunRecord& record,
 
 // Returns a reason if updates succeeded in too few (`served`) of these `seconds` for the run to
 // prove anything, and otherwise "".
-std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds);
+std::string why_too_few_updates(std::uint64_t served, std::uint64_t seconds);
 
 // Adds the result of `check_service` to `judgement`, and makes the verdicts unknown if nothing
 // succeeded. `codec` is that of the run's clients. Returns how well clients were served, or nothing

@@ -29,7 +29,7 @@ ExitCode exit_code_of(Validity validity, const RunRecord& record) {
 ExitCode exit_code_of(const JudgedRun& run) {
   const ExitCode code = exit_code_of(run.judgement.validity, run.record);
   const bool is_promised =
-      meets_guarantee(run.record.plan, run.judgement.validity, run.judgement.verdicts);
+      has_expected_verdict(run.record.plan, run.judgement.validity, run.judgement.verdicts);
   return code == ExitCode::valid && !is_promised ? ExitCode::unknown : code;
 }
 
@@ -45,7 +45,8 @@ ExitCode worse(ExitCode a, ExitCode b) {
   return rank(a) < rank(b) ? b : a;
 }
 
-bool meets_guarantee(const RunPlan& plan, Validity validity, std::span<const Verdict> verdicts) {
+bool has_expected_verdict(const RunPlan& plan, Validity validity,
+                          std::span<const Verdict> verdicts) {
   if (plan.expected_verdict.empty()) return true;
   if (plan.expected_checker.empty()) return to_string(validity) == plan.expected_verdict;
   return std::ranges::any_of(verdicts, [&](const Verdict& verdict) {

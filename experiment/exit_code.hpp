@@ -22,6 +22,7 @@ ExitCode worse(ExitCode a, ExitCode b);
 // Returns whether the run has the verdict that the plan's [expect] names, from the checker that it
 // names, if any. True without an expectation. A run that misses it did not test what it was meant
 // to.
-bool meets_guarantee(const RunPlan& plan, Validity validity, std::span<const Verdict> verdicts);
+bool has_expected_verdict(const RunPlan& plan, Validity validity,
+                          std::span<const Verdict> verdicts);
 
 }  // namespace faultrig

@@ -100,7 +100,7 @@ std::vector<FaultRecord> review_leader_faults(RunRecord& record,
   std::map<std::string, bool> is_write;  // by the kind of operation
   for (const Operation& operation : operations) {
     const auto [known, is_new] = is_write.try_emplace(operation.f);
-    if (is_new) known->second = may_change_something(operation, codec);
+    if (is_new) known->second = may_change_state(operation, codec);
     if (known->second) writes.push_back(&operation);
   }
   const std::vector<const Operation*> of_whole_run = acknowledged_by_one_node(writes);

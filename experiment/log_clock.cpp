@@ -48,11 +48,11 @@ RunHooks LogClock::attach(RunParts& parts) {
 
 Stop LogClock::on_tick() {
   const Time now = driver_->now();
-  if (now >= next_look_) look(now);
+  if (now >= next_look_) record_sizes(now);
   return {};
 }
 
-void LogClock::look(Time now) {
+void LogClock::record_sizes(Time now) {
   next_look_ = now + between_measures;
   for (Log& log : logs_) {
     std::error_code missing;

@@ -22,7 +22,7 @@ class LogClock final : public RunObserver {
   RunHooks attach(RunParts& parts) override;
   Stop on_tick() override;
   // Records the current sizes. If the disk is full, the recording stops and the run continues.
-  void look(Time now);
+  void record_sizes(Time now);
 
  private:
   void write(const Value& line);

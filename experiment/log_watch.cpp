@@ -85,7 +85,7 @@ LogWatch::LogWatch(const TargetManifest& manifest)
   for (const auto& [name, expression] : manifest.events) events_.emplace(name, expression);
 }
 
-void LogWatch::serve_triggers(const std::vector<std::string>& triggers) {
+void LogWatch::watch_triggers(const std::vector<std::string>& triggers) {
   assert_that(driver_ == nullptr, "triggers are set before the log watch is attached");
   for (const std::string& name : triggers) {
     interval_ = std::chrono::milliseconds(5);
@@ -110,13 +110,13 @@ RunHooks LogWatch::attach(RunParts& parts) {
 
 Stop LogWatch::on_tick() {
   const Time now = driver_->now();
-  if (now >= next_look_) look(now);
+  if (now >= next_look_) read_new_lines(now);
   return {};
 }
 
 std::optional<AwaitedNode> LogWatch::unready_node() {
   if (!checks_readiness_) return std::nullopt;
-  look(driver_->now());
+  read_new_lines(driver_->now());
   return missing();
 }
 
@@ -132,7 +132,7 @@ std::optional<AwaitedNode> LogWatch::missing() const {
   return std::nullopt;
 }
 
-void LogWatch::look(Time now) {
+void LogWatch::read_new_lines(Time now) {
   next_look_ = now + interval_;
   for (auto& [node, log] : logs_) has_fallen_behind_ = read_more(node, log) || has_fallen_behind_;
 }
@@ -161,7 +161,7 @@ bool LogWatch::read_more(const NodeName& node, Log& log) {
       }
     }
     if (end == text.size()) break;
-    if (!std::exchange(log.is_cut, false)) take(node, log.partial);
+    if (!std::exchange(log.is_cut, false)) take_line(node, log.partial);
     log.partial.clear();
     start = end + 1;
   }
@@ -176,7 +176,7 @@ void LogWatch::note_restart(const NodeName& node) {
 
 // A program that buffers its output writes parts of lines. A line of the runner may follow such a
 // part, and a kill may leave it unfinished.
-void LogWatch::take(const NodeName& node, const std::string& line) {
+void LogWatch::take_line(const NodeName& node, const std::string& line) {
   if (line.ends_with(cut_line_mark)) {
     interrupted_.erase(node);
     return;
@@ -201,7 +201,8 @@ void LogWatch::take_whole_line(const NodeName& node, const std::string& line) {
     awaits_bootstrap_ = false;
     last_failure_.erase(node);
   }
-  if (ready_ && !ready_nodes_.contains(node) && ready_->is_in(line)) ready_nodes_.insert(node);
+  if (ready_ && !ready_nodes_.contains(node) && ready_->matches_line(line))
+    ready_nodes_.insert(node);
   if (line_) line_(node, line);
   if (!tell_) return;
   for (const auto& [name, expression] : events_) {
@@ -212,10 +213,10 @@ void LogWatch::take_whole_line(const NodeName& node, const std::string& line) {
               "takes too long to match against its pattern; avoid lookaheads and backreferences");
     }
   }
-  if (const auto position = position_ ? position_->whole_number_in(line) : std::nullopt) {
+  if (const auto position = position_ ? position_->exact_integer_in(line) : std::nullopt) {
     tell_({node, position_event,
            Value::map({{"index", *position}, {range_end_field, end_of_range(line, *position)}})});
-  } else if (const auto index = snapshot_ ? snapshot_->whole_number_in(line) : std::nullopt;
+  } else if (const auto index = snapshot_ ? snapshot_->exact_integer_in(line) : std::nullopt;
              index && !reports_trouble(line)) {
     tell_({node, snapshot_event, Value::map({{"index", *index}})});
   }
@@ -232,7 +233,7 @@ void LogWatch::take_leader(const NodeName& node, const std::string& line) {
   if (named_term != nullptr && named_term->is_integer()) {
     captured = named_term->as_integer();
   } else if (group == nullptr) {
-    captured = leader_->whole_number_in(line);
+    captured = leader_->exact_integer_in(line);
   }
   const std::int64_t term = captured.value_or(leader_->number_in(line, last_term_ + 1).value_or(0));
   last_term_ = std::max(last_term_, term);

@@ -39,19 +39,19 @@ class LogWatch final : public RunObserver {
   explicit LogWatch(const TargetManifest& manifest);
   // Reports the lines of `log:` triggers as events of that name. With any trigger the logs are read
   // more often. Call it before `attach`.
-  void serve_triggers(const std::vector<std::string>& triggers);
+  void watch_triggers(const std::vector<std::string>& triggers);
   // Requires a run folder if there is anything to look for.
   RunHooks attach(RunParts& parts) override;
   Stop on_tick() override;
   std::optional<AwaitedNode> unready_node() override;
   // Sets the receiver of the events, for reading stored logs without a run.
-  void tell(std::function<void(const TraceEvent&)> to) { tell_ = std::move(to); }
+  void set_event_sink(std::function<void(const TraceEvent&)> to) { tell_ = std::move(to); }
   // Processes one line of a node's log.
-  void take(const NodeName& node, const std::string& line);
+  void take_line(const NodeName& node, const std::string& line);
   // Reads the node's log and discards an interrupted line. Call it before the node is restarted.
   void note_restart(const NodeName& node);
   // Reads what is new in the logs.
-  void look(Time now);
+  void read_new_lines(Time now);
   // Reads the logs to their ends, after the nodes have stopped.
   void read_to_end();
   // The listener is called for each line that may have been an event, but could not be matched.

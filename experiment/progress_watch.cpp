@@ -136,8 +136,8 @@ void ProgressWatch::note_update(const Event& event, Time invoked) {
 bool ProgressWatch::is_service(const Event& event) const {
   const bool is_aborted =
       event.error &&
-      error_word(*event.error) == error_name(static_cast<std::int64_t>(ErrorCode::abort));
-  if (is_aborted && says_unavailable(*event.error)) return false;
+      error_prefix(*event.error) == error_name(static_cast<std::int64_t>(ErrorCode::abort));
+  if (is_aborted && is_unavailable_error(*event.error)) return false;
   if (is_aborted) return is_script_ || event.f == "acquire" || event.f == "release";
   return shows_service(event);
 }

@@ -158,7 +158,7 @@ bool follows_every_change(const std::string& pattern,
     std::optional<std::int64_t> last;
     bool has_stepped = false;
     for (std::string line; std::getline(lines, line);) {
-      const std::optional<std::int64_t> next = position.whole_number_in(line);
+      const std::optional<std::int64_t> next = position.exact_integer_in(line);
       if (!next) continue;
       if (next < last) return false;
       has_stepped = has_stepped || (last && *next - 1 == *last);

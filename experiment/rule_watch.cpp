@@ -42,7 +42,7 @@ std::vector<Rule> rules_in_file(const std::string& name, const SourcePlace& plac
 void add_rules(const std::string& text, const SourcePlace& place, std::vector<Rule>& rules) {
   try {
     std::vector<Rule> more = is_script_name(text) ? rules_in_file(text, place) : rules_of(text);
-    for (Rule& rule : more) rule.place = words_of(place);
+    for (Rule& rule : more) rule.location = words_of(place);
     std::ranges::move(more, std::back_inserter(rules));
   } catch (const RuleError& error) {
     throw place.error(error.what());
@@ -61,11 +61,11 @@ std::string why_skipped(const std::string& rule, const TargetManifest& manifest)
   return std::filesystem::exists(file, missing) ? "" : "that file is not beside the manifest";
 }
 
-RuleJudge::Hearing hearing_of(const TargetManifest& manifest, const RunPlan& plan, bool is_live) {
-  RuleJudge::Hearing hearing;
+RuleJudge::Context hearing_of(const TargetManifest& manifest, const RunPlan& plan, bool is_live) {
+  RuleJudge::Context hearing;
   hearing.nodes = static_cast<std::size_t>(plan.nodes);
   hearing.is_ordered = !is_live;
-  if (is_live) hearing.play = play;  // else nothing is heard late
+  if (is_live) hearing.max_delay = play;  // else nothing is heard late
   for (const auto& [event, expression] : manifest.events) {
     const auto place = manifest.event_places.find(event);
     hearing.patterns[event] = place == manifest.event_places.end() ? "" : words_of(place->second);
@@ -108,7 +108,7 @@ std::vector<Rule> read_rules(const TargetManifest& manifest, const RunPlan& plan
       add_rules(text, manifest.live_rules_place, rules);
     }
     if (!skipped_deadlines(plan, manifest).empty()) {
-      std::erase_if(rules, [](const Rule& rule) { return rule.of_healing; });
+      std::erase_if(rules, [](const Rule& rule) { return rule.counts_from_healing; });
     }
   }
   std::ranges::move(read_rules(plan.rules, place_of(plan, "check.rules")),
@@ -139,7 +139,7 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
   for (const Rule& rule : rules) {
     names_.push_back(rule.name);
     longest_wait_ = std::max(longest_wait_, rule.within);
-    counts_from_healing_ = counts_from_healing_ || rule.of_healing;
+    counts_from_healing_ = counts_from_healing_ || rule.counts_from_healing;
   }
   for (const std::string& text : manifest.live_rules) {
     const std::string why = is_live ? why_skipped(text, manifest) : "";
@@ -198,7 +198,7 @@ void RuleWatch::take(NodeEvent event) {
   waiting_.push_back(std::move(event));
 }
 
-void RuleWatch::hold_what_waits(const RunRecord& record) {
+void RuleWatch::check_buffered_events(const RunRecord& record) {
   if (is_healing_ && record.healed) {
     const auto later = std::ranges::upper_bound(waiting_, *record.healed, {}, &NodeEvent::at);
     waiting_.insert(later, {"", healed_event, Value::map({}), *record.healed});
@@ -238,7 +238,7 @@ void RuleWatch::note_in(RunRecord& record) {
   if (names_.empty()) return;
   if (reads_logs_) note_gaps(record);
   note_ends(record);
-  hold_what_waits(record);
+  check_buffered_events(record);
   checker_.finish(record.ended.value_or(Time{}));
   for (const BrokenRule& broken : checker_.broken()) {
     std::string property =
@@ -255,8 +255,8 @@ void RuleWatch::note_in(RunRecord& record) {
     }
   }
   const RulesRecord others = record.rules.value_or(RulesRecord());  // SQL invariants
-  record.rules =
-      RulesRecord{names_, checker_.not_judged(), checker_.not_judged(RuleJudge::Lack::events)};
+  record.rules = RulesRecord{names_, checker_.unchecked_rules(),
+                             checker_.unchecked_rules(RuleJudge::UncheckedFilter::events)};
   record.rules->queries = others.queries;
   std::ranges::copy(others.names, std::back_inserter(record.rules->names));
   std::ranges::copy(others.not_judged, std::back_inserter(record.rules->not_judged));

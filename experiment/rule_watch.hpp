@@ -51,7 +51,7 @@ class RuleWatch final : public RunObserver {
   // Records that a line may have been this event, but could not be read.
   void note_unread(const std::string& node, const std::string& event, Time at,
                    std::string_view why) {
-    checker_.note_unread(node, event, at, why);
+    checker_.note_unparsed(node, event, at, why);
   }
   // Records that the logs were read too late for the times of their events to prove anything.
   void note_delay() {
@@ -63,7 +63,7 @@ class RuleWatch final : public RunObserver {
  private:
   void note_gaps(const RunRecord& record);
   void note_ends(const RunRecord& record);
-  void hold_what_waits(const RunRecord& record);
+  void check_buffered_events(const RunRecord& record);
 
   std::vector<std::string> names_;    // the rules' names
   std::string warning_;               // about live rules that cannot be checked

@@ -35,7 +35,7 @@ bool was_cut_short(const RunResult& result) {
 
 }  // namespace
 
-static void list_fields(StoredFields& fields, Figure& figure) {
+static void list_fields(StoredFields& fields, ScriptMetric& figure) {
   fields("part", figure.part);
   fields("whole", figure.whole);
   fields("samples", figure.samples);
@@ -50,7 +50,7 @@ std::vector<FaultRecord> faults_in_file(const fs::path& path) {
   if (!fs::exists(path)) return {};
   std::map<int, FaultRecord> faults;
   for_each_json_line(read_file(path), [&](const Value& stored) {
-    refuse_newer(stored, faults_format, path.string());
+    reject_newer_format(stored, faults_format, path.string());
     FaultRecord fault = fault_record_from(stored);
     faults[fault.id] = std::move(fault);
   });
@@ -121,7 +121,7 @@ Value read_json_of_run(const fs::path& file, std::int64_t format, StoredResult& 
   if (!fs::exists(file)) return {};
   try {
     Value value = parse_json(read_file(file));
-    refuse_newer(value, format, file.string());
+    reject_newer_format(value, format, file.string());
     return value;
   } catch (const JsonError& error) {
     stored.error.emplace(fmt::format("{} is damaged: {}", file.string(), error.what()),
@@ -203,7 +203,7 @@ Judgement judge_stored(const RunRecord& record, const History& history,
                        const CheckBudget& budget) {
   if (ScriptedJudge* const scripted = scripted_judge_of(checkers)) scripted->learn(record);
   Judgement judgement = judge(history, checkers, budget, nullptr);
-  doubt_losses_before_final_reads(record, history, judgement);
+  downgrade_losses_before_final_reads(record, history, judgement);
   add_stored_verdicts(record.folder, judgement.verdicts);
   judgement.validity = Validity::valid;
   for (const Verdict& verdict : judgement.verdicts) {
@@ -260,7 +260,7 @@ bool meets_expectation(const RunPlan& plan, const RunResult& result) {
   const auto is_expected = [&](const Finding& finding) {
     return finding.name() == plan.expected_finding || finding.check == plan.expected_finding;
   };
-  return meets_guarantee(plan, result.validity, result.verdicts) &&
+  return has_expected_verdict(plan, result.validity, result.verdicts) &&
          (plan.expected_finding.empty() || std::ranges::any_of(result.findings, is_expected));
 }
 

@@ -25,7 +25,7 @@ namespace faultrig {
 struct RunResult : VerdictSummary {
   std::vector<Finding> findings;           // empty unless the run is invalid
   std::uint64_t updates_under_faults = 0;  // updates that succeeded while a fault was active
-  Figures figures;                         // measurements of a Lua workload
+  ScriptMetrics figures;                   // measurements of a Lua workload
 
   // These are copied from the record of the run.
   std::string digest;  // empty unless the run was simulated

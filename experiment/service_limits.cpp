@@ -229,7 +229,7 @@ Verdict check_service_limits(const std::vector<ServiceLimit>& limits,
   return verdict;
 }
 
-std::optional<double> availability_in(const std::string& text) {
+std::optional<double> parse_availability(const std::string& text) {
   if (text == "total") return 1;
   double share = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), share);

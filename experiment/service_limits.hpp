@@ -43,7 +43,7 @@ Verdict check_service_limits(const std::vector<ServiceLimit>& limits,
 
 // Parses the value of --availability: "total", or a fraction from 0 to 1. Returns nothing for any
 // other text.
-std::optional<double> availability_in(const std::string& text);
+std::optional<double> parse_availability(const std::string& text);
 
 // Checks that at least the fraction `asked` of the requests succeeded. A request does not count if
 // a fault cut off its client, or killed or paused its node. Partitions between nodes are no excuse.

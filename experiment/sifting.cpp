@@ -98,12 +98,12 @@ std::string LineNumbers::next(std::string_view line) {
   return numbered;
 }
 
-Sifted sift(std::string_view text, const Workload& workload, Time before,
-            const CheckBudget& budget) {
+PruneResult check_and_prune(std::string_view text, const Workload& workload, Time before,
+                            const CheckBudget& budget) {
   std::vector<StoredLine> lines;
   const History history = read_stored_lines(text, lines);
-  Sifted sifted;
-  sifted.whole_from = before;
+  PruneResult sifted;
+  sifted.complete_from = before;
   std::vector<Time> suspects;
   for (const auto& checker : workload.checkers) {
     const Verdict verdict = guarded_check(*checker, history, budget);
@@ -126,7 +126,7 @@ Sifted sift(std::string_view text, const Workload& workload, Time before,
   return sifted;
 }
 
-void refuse_what_needs_everything(const RunPlan& plan, const Workload& workload) {
+void validate_keep_last(const RunPlan& plan, const Workload& workload) {
   if (plan.keep_last.count() == 0) return;
   const auto refuse = [&](const std::string& what, const std::string& remedy) {
     throw place_of(plan, "run.keep_last_ms").error(what, remedy);
@@ -157,7 +157,7 @@ void refuse_what_needs_everything(const RunPlan& plan, const Workload& workload)
   }
 }
 
-std::string why_too_long(const RunPlan& plan) {
+std::string long_history_warning(const RunPlan& plan) {
   if (plan.keep_last.count() > 0 && plan.workload == "set") return why_set_is_too_large(plan);
   const std::int64_t operations = plan.duration.count() / 1'000 * plan.rate;
   if (plan.keep_last.count() > 0 || operations < many_operations) return "";

@@ -29,12 +29,12 @@ class LineNumbers {
 };
 
 // The result of checking and pruning a history.
-struct Sifted {
+struct PruneResult {
   // Describes a certain anomaly; if set, nothing is dropped and `text` is empty.
   std::string anomaly;
   std::string text;                 // the lines that are kept
   LineNumbers numbers;              // numbers the lines that are appended to them
-  Time whole_from{};                // no operation that ended after this time was dropped
+  Time complete_from{};             // no operation that ended after this time was dropped
   std::int64_t dropped = 0;         // how many operations were dropped
   std::vector<std::string> doubts;  // the reasons of any unknown verdicts
 };
@@ -42,14 +42,14 @@ struct Sifted {
 // Checks `text`, which holds whole lines of history.jsonl, and prunes operations that ended before
 // `before`. Requires `workload.sieve`, and uses no part of the workload that a run changes. Throws
 // HistoryError.
-Sifted sift(std::string_view text, const Workload& workload, Time before,
-            const CheckBudget& budget);
+PruneResult check_and_prune(std::string_view text, const Workload& workload, Time before,
+                            const CheckBudget& budget);
 
 // Throws UsageError, with a location, if the plan combines `keep_last` with something that needs
 // the whole history.
-void refuse_what_needs_everything(const RunPlan& plan, const Workload& workload);
+void validate_keep_last(const RunPlan& plan, const Workload& workload);
 
 // Returns a warning with advice if the plan's history would need a lot of memory, and otherwise "".
-std::string why_too_long(const RunPlan& plan);
+std::string long_history_warning(const RunPlan& plan);
 
 }  // namespace faultrig

@@ -47,7 +47,7 @@ std::string of_group(const Value& fields) {
 std::optional<std::int64_t> term_in(const LogExpression& pattern, const Value& fields,
                                     const std::string& line) {
   if (fields.find("term") != nullptr) return integer_field(fields, "term");
-  return fields.find("group") == nullptr ? pattern.whole_number_in(line) : std::nullopt;
+  return fields.find("group") == nullptr ? pattern.exact_integer_in(line) : std::nullopt;
 }
 
 // A system whose first node is 0 loses the votes for that node, which is safe.
@@ -67,7 +67,8 @@ bool is_about_no_real_vote(const std::string& line) {
   static const LogExpression refusal(
       R"(\b(?:[Rr]eject(?:ed|ing|s)|[Dd]en(?:ied|ying|ies)|[Rr]efus(?:ed|ing|es))\b(?:[^=:"]|$)|)"
       R"([Nn]ot grant|[Gg]ranted"?[ =:]+(?:[Ff]alse|0)\b)");
-  return (pre_vote.is_in(line) && !no_pre_vote.is_in(line)) || refusal.is_in(line);
+  return (pre_vote.matches_line(line) && !no_pre_vote.matches_line(line)) ||
+         refusal.matches_line(line);
 }
 
 // Hides the terms of log entries, such as "logterm: 1", from a pattern for the node's own term.
@@ -412,7 +413,8 @@ void StatusChecker::add(BrokenInvariant violation) {
       R"([Rr]eceiv|\b(?:[Ff]rom|[Pp]eer|[Ss]ender|tally)[=:]|)"
       R"((?:[Rr]esponse|[Rr]eply|[Vv]ote) from|[Pp]re-?[Vv]ote (?:granted|denied))");
   for (const auto& event : violation.events) {
-    if (violation.property == "state-machine-safety" || !about_peer.is_in(event.words)) continue;
+    if (violation.property == "state-machine-safety" || !about_peer.matches_line(event.words))
+      continue;
     if (line_about_peer_.empty())
       line_about_peer_ = fmt::format("{} logged {}", event.node, event.words);
     return;

@@ -47,7 +47,8 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
     if (update.outcome == Outcome::ok) {
       last_success = &update;
       failures = 0;
-    } else if (is_broken_update(update) && error_word(update.error.value_or("")) != cut_off_word) {
+    } else if (is_broken_update(update) &&
+               error_prefix(update.error.value_or("")) != cut_off_word) {
       last_failure = &update;
       ++failures;
     }
@@ -127,7 +128,7 @@ void doubt_declined_cas(std::span<const Operation> operations, const RunRecord& 
     const bool is_cas = update.f == "cas", is_alone = update.invoked_at > key.busy_until;
     if (update.outcome == Outcome::fail) {
       if (is_cas && is_alone && key.value == update.input.as_list().front() &&
-          error_word(update.error.value_or("")) == "precondition-failed") {
+          error_prefix(update.error.value_or("")) == "precondition-failed") {
         ++declined;
         key.declined_until = update.completed_at;
       }
@@ -164,7 +165,7 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
     const std::string error = operation.error.value_or("");
     constexpr int status_locked = 423;
     const bool is_declined =
-        error_word(error) == "precondition-failed" || http_status_in(error) == status_locked;
+        error_prefix(error) == "precondition-failed" || http_status_in(error) == status_locked;
     if (operation.f == "acquire" && operation.outcome != Outcome::fail) {
       lock.possible_holders.insert(operation.input);
       lock.was_granted = lock.was_granted || operation.outcome == Outcome::ok;

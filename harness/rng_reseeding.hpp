@@ -15,7 +15,7 @@ namespace faultrig {
 
 class RngReseeding final : public DrawLog {
  public:
-  // Changes no draws until `turn` is called.
+  // Changes no draws until `reseed` is called.
   RngReseeding() = default;
   // Reseeds automatically once `clock` reaches `at`. All draws are forwarded to `then`, unless it
   // is null. `clock` and `then` must outlive this.
@@ -23,7 +23,7 @@ class RngReseeding final : public DrawLog {
       : clock_(&clock), at_(at), seed_(seed), then_(then) {}
 
   // Reseeds all streams now.
-  void turn(std::uint64_t seed) {
+  void reseed(std::uint64_t seed) {
     seed_ = seed;
     clock_ = &at_;
   }

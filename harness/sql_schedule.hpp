@@ -14,7 +14,7 @@ namespace faultrig {
 
 // A statement's position in a schedule. Statements are sent in the order of `at`, as far as their
 // transactions allow.
-struct SqlTurn {
+struct SqlStatementTiming {
   Time at{};
   Time earliest{}, latest{};  // when the original run sent the statement and got the response
 };
@@ -25,7 +25,7 @@ struct ScheduledStep {
   std::string form;  // which SQL form to use; empty: the simplest
   bool by_index = false;
   // Not empty. If the form takes more statements than this has turns, they share the last one.
-  std::vector<SqlTurn> turns = {{}};
+  std::vector<SqlStatementTiming> turns = {{}};
 };
 
 struct ScheduledTransaction {
@@ -34,7 +34,7 @@ struct ScheduledTransaction {
   Role role = Role::concurrent;
   std::string node;
   std::vector<ScheduledStep> steps = {};
-  SqlTurn commit = {};
+  SqlStatementTiming commit = {};
 };
 
 struct SqlSchedule {
@@ -44,7 +44,7 @@ struct SqlSchedule {
 };
 
 // A statement that was executed in a replay, with its result.
-struct PlayedStatement {
+struct ReplayedStatement {
   enum class Kind { other, query, update, error };  // `update`: its row count matters
   std::size_t transaction = 0;
   std::string text;
@@ -55,17 +55,18 @@ struct PlayedStatement {
 };
 
 // The result of replaying a SqlSchedule.
-struct SqlPlay {
+struct SqlReplayResult {
   // False if a statement waited for a lock or lost its connection, which ended the replay.
   bool is_complete = false;
   std::vector<std::string> tables;
   std::vector<std::string> schema;
-  std::vector<PlayedStatement> statements;
+  std::vector<ReplayedStatement> statements;
   std::vector<Event> history;  // the process of a transaction is its index
 };
 
 // Replays a schedule against the database. With `recreate` the tables are created anew, as a script
 // would do. Otherwise they are emptied, which is faster.
-using PlaySql = std::function<SqlPlay(const SqlSchedule& schedule, bool recreate)>;
+using SqlReplayFunction =
+    std::function<SqlReplayResult(const SqlSchedule& schedule, bool recreate)>;
 
 }  // namespace faultrig

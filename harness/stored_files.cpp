@@ -24,7 +24,7 @@ void refuse_format(std::int64_t found, std::int64_t known, const std::string& fi
 
 }  // namespace
 
-Value stored_value(const std::filesystem::path& file) {
+Value read_optional_json(const std::filesystem::path& file) {
   std::error_code none;
   if (!std::filesystem::exists(file, none)) return {};
   try {
@@ -46,7 +46,7 @@ void for_each_json_line(std::string_view text, const std::function<void(const Va
   }
 }
 
-void refuse_newer(const Value& stored, std::int64_t known, const std::string& file) {
+void reject_newer_format(const Value& stored, std::int64_t known, const std::string& file) {
   refuse_format(stored.integer_or("format", 1), known, file, 0);
 }
 

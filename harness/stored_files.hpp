@@ -17,7 +17,7 @@ inline constexpr const char* discarded_file_note = "discarded-file.txt";
 
 // Reads an optional JSON file of a run or a suite. Returns nil if it is missing or damaged. Throws
 // EnvironmentError if it exists and cannot be read.
-Value stored_value(const std::filesystem::path& file);
+Value read_optional_json(const std::filesystem::path& file);
 
 // Calls `take` for each line of JSON. Skips other lines, such as one truncated by a kill.
 void for_each_json_line(std::string_view text, const std::function<void(const Value&)>& take);
@@ -34,7 +34,7 @@ inline constexpr std::int64_t verdict_format = 1;
 inline constexpr std::int64_t plan_format = 1;
 
 // Throws UsageError if `stored`, the content of `file`, has a newer format than `known`.
-void refuse_newer(const Value& stored, std::int64_t known, const std::string& file);
+void reject_newer_format(const Value& stored, std::int64_t known, const std::string& file);
 
 // Returns the comment line that starts a stored plan and gives its format, with the newline.
 std::string plan_headline();

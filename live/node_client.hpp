@@ -50,12 +50,12 @@ class NodeClient {
 
 // What a client needs from its driver. `worker` selects the client host. `timeout` applies to each
 // request, including the time to connect.
-struct ClientPlace {
+struct ClientContext {
   boost::asio::io_context& loop;
   ClientNetwork& network;
   int worker = 0;
   std::chrono::milliseconds timeout{};
 };
-using ClientMaker = std::function<std::unique_ptr<NodeClient>(const ClientPlace&)>;
+using ClientMaker = std::function<std::unique_ptr<NodeClient>(const ClientContext&)>;
 
 }  // namespace faultrig::live

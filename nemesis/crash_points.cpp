@@ -21,7 +21,7 @@ bool is_crash_site(std::string_view text) {
 }
 
 FaultOrder CrashPoints::aim(const FaultDescription&, const FaultOrder& order, FaultRecord& record) {
-  const std::vector<std::string> words = aim_.words_of(order);
+  const std::vector<std::string> words = aim_.targets_of(order);
   const ResolvedTargets targets = aim_.resolve(words);
   record.targets = targets.nodes;
   record.detail = aim_.detail_of(words, targets);

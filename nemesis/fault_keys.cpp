@@ -48,7 +48,7 @@ Keys parameter_keys(const FaultDescription& fault) {
 Keys merged_parameters(const Keys& parameters) {
   Keys keys = merged(parameters);
   for (Key& key : keys) {
-    if (key.fallback.is_nil()) key.default_text = "depends on the kind";
+    if (key.default_value.is_nil()) key.default_text = "depends on the kind";
   }
   return keys;
 }
@@ -184,7 +184,7 @@ Key nemesis() {
   }
   step = merged(step);
   for (Key& key : step) {
-    if (parameter_summary(key.name).empty() || !key.fallback.is_nil()) continue;
+    if (parameter_summary(key.name).empty() || !key.default_value.is_nil()) continue;
     key.default_text = "depends on the kind";
   }
   const Key faults = list("faults", "The families or kinds of fault to inject (`--faults`).",

@@ -22,7 +22,7 @@ LinkRule cut_rule() {
 
 }  // namespace
 
-std::string StruckLinks::kind_that_bites(const FaultOrder& order) const {
+std::string StruckLinks::effective_partition_kind(const FaultOrder& order) const {
   const bool may_substitute = order.keeps_majority && !traits_of(cluster_.backend()).is_simulated &&
                               (fallback_kind_ != client_partition_kind ||
                                cluster_.cannot(Capability::client_links).empty());
@@ -35,12 +35,12 @@ FaultOrder StruckLinks::aim(const FaultDescription& fault, const FaultOrder& ord
   if (fault.family == FaultFamily::link) {
     return service_links_.aim(order, cluster_, aim_.random(), record, injection.rules);
   }
-  return fault.family == FaultFamily::partition ? aim_partition(order, record, injection.rules)
-                                                : aim_packets(order, record, injection.rules);
+  return fault.family == FaultFamily::partition ? plan_partition(order, record, injection.rules)
+                                                : plan_packet_fault(order, record, injection.rules);
 }
 
 // The returned order lists the cut links, so that it replays a partition of any shape exactly.
-FaultOrder StruckLinks::aim_partition(const FaultOrder& order, FaultRecord& record, Rules& rules) {
+FaultOrder StruckLinks::plan_partition(const FaultOrder& order, FaultRecord& record, Rules& rules) {
   FaultOrder resolved{"", "partition-cut", {}, {}, {}, {}};
   if (order.kind == resolved.kind) {
     for (const std::string& text : order.links) {
@@ -55,7 +55,7 @@ FaultOrder StruckLinks::aim_partition(const FaultOrder& order, FaultRecord& reco
     const PartitionScene scene{cluster_.nodes(), cluster_.client_machines(), aim_.leadership()};
     const ResolvedTargets side =
         resolve_targets(order.targets, scene.nodes, scene.leadership, aim_.random());
-    record.kind = kind_that_bites(order);
+    record.kind = effective_partition_kind(order);
     Partition partition = draw_partition(record.kind, scene, side.nodes, aim_.random());
     for (const Link& link : partition.cut) rules[link] = cut_rule();
     record.targets = std::move(partition.targets);
@@ -69,9 +69,10 @@ FaultOrder StruckLinks::aim_partition(const FaultOrder& order, FaultRecord& reco
   return resolved;
 }
 
-FaultOrder StruckLinks::aim_packets(const FaultOrder& order, FaultRecord& record, Rules& rules) {
+FaultOrder StruckLinks::plan_packet_fault(const FaultOrder& order, FaultRecord& record,
+                                          Rules& rules) {
   const std::vector<std::string>& nodes = cluster_.nodes();
-  const ResolvedTargets chosen = aim_.resolve(aim_.words_of(order));
+  const ResolvedTargets chosen = aim_.resolve(aim_.targets_of(order));
   const LinkRule rule = packet_rule(order.kind, order.parameters);
   for (const Link& link : between(chosen.nodes, nodes)) rules[link] = rule;
   record.targets = chosen.nodes;
@@ -102,7 +103,7 @@ void StruckLinks::strike(FaultRecord& record, Time) {
     injection.before[link] = cluster_.links().counters(link.from, link.to);
   }
   Refusals refused;
-  settle_rules(injection.rules, refused);
+  apply_rules(injection.rules, refused);
   if (!refused.empty()) throw EnvironmentError(refused.front());
 }
 
@@ -156,7 +157,7 @@ void StruckLinks::prove(FaultRecord& record, Time now) {
 
 void StruckLinks::release(const FaultRecord& record, Time, Refusals& refused) {
   const auto injection = injections_.extract(record.id);
-  if (!injection.empty()) settle_rules(injection.mapped().rules, refused);
+  if (!injection.empty()) apply_rules(injection.mapped().rules, refused);
 }
 
 // Keeps the initial counters, so that a fault's earlier effect on the healed links still counts as
@@ -167,12 +168,13 @@ void StruckLinks::spare(const std::vector<std::string>& core, Time, std::vector<
   for (auto& entry : injections_) {
     Rules& rules = entry.second.rules;
     for (auto rule = rules.begin(); rule != rules.end();) {
-      const bool is_in_core = is_inside(rule->first.from, core) && is_inside(rule->first.to, core);
+      const bool is_in_core =
+          is_core_or_client(rule->first.from, core) && is_core_or_client(rule->first.to, core);
       if (is_in_core) healed.insert(*rule);
       rule = is_in_core ? rules.erase(rule) : std::next(rule);
     }
   }
-  settle_rules(healed, refused);
+  apply_rules(healed, refused);
 }
 
 // Also delivers the packets that jams are still holding.
@@ -183,11 +185,12 @@ void StruckLinks::clear(Time, Refusals& refused) {
   });
 }
 
-bool StruckLinks::is_inside(const std::string& name, const std::vector<std::string>& core) const {
+bool StruckLinks::is_core_or_client(const std::string& name,
+                                    const std::vector<std::string>& core) const {
   return std::ranges::count(core, name) + std::ranges::count(cluster_.client_machines(), name) > 0;
 }
 
-void StruckLinks::settle_rules(const Rules& links, Refusals& refused) {
+void StruckLinks::apply_rules(const Rules& links, Refusals& refused) {
   for (const auto& entry : links) {
     const Link& link = entry.first;
     LinkRule desired;

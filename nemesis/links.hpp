@@ -44,16 +44,16 @@ class StruckLinks final : public Subject {
     std::map<Link, LinkCounters> before;  // the counters when the fault was injected
   };
 
-  FaultOrder aim_partition(const FaultOrder& order, FaultRecord& record, Rules& rules);
-  FaultOrder aim_packets(const FaultOrder& order, FaultRecord& record, Rules& rules);
+  FaultOrder plan_partition(const FaultOrder& order, FaultRecord& record, Rules& rules);
+  FaultOrder plan_packet_fault(const FaultOrder& order, FaultRecord& record, Rules& rules);
   // Sets each of these links to the composition of its active faults' rules. Uses only the map's
   // keys.
-  void settle_rules(const Rules& links, Refusals& refused);
+  void apply_rules(const Rules& links, Refusals& refused);
   // Returns the kind of partition to inject: the order's, or `fallback_kind_` if that may replace
   // it.
-  std::string kind_that_bites(const FaultOrder& order) const;
+  std::string effective_partition_kind(const FaultOrder& order) const;
   // Returns whether the endpoint is a node of `core` or a client host.
-  bool is_inside(const std::string& name, const std::vector<std::string>& core) const;
+  bool is_core_or_client(const std::string& name, const std::vector<std::string>& core) const;
 
   Cluster& cluster_;
   Aim& aim_;

@@ -37,7 +37,7 @@ FaultOrder StruckMembers::aim(const FaultDescription& fault, const FaultOrder& o
     aim_at_leader(order, record, injection);
     return {"", order.kind, record.targets, {}, {}, {}};
   }
-  const std::vector<std::string> words = aim_.words_of(order);
+  const std::vector<std::string> words = aim_.targets_of(order);
   ResolvedTargets chosen = aim_.resolve(words);
   // A node that is outside cannot leave, so another one replaces a node that was chosen by its
   // role.
@@ -160,11 +160,12 @@ bool StruckMembers::is_to_be_renewed(const NodeName& node) const {
 // until another one is back.
 std::optional<StruckMembers::Change> StruckMembers::next_change() const {
   const auto is_told = [&](MemberChange what) {
-    return std::ranges::any_of(told_, [&](const auto& entry) { return entry.second == what; });
+    return std::ranges::any_of(pending_changes_,
+                               [&](const auto& entry) { return entry.second == what; });
   };
   if (is_told(MemberChange::add)) return std::nullopt;
   for (const NodeName& node : cluster_.nodes()) {
-    if (told_.contains(node) || is_member(node) || !is_to_be_member(node)) continue;
+    if (pending_changes_.contains(node) || is_member(node) || !is_to_be_member(node)) continue;
     // Joining resets the node's data folder, so it waits for the disk. A simulated disk is
     // replaced.
     if (presence_.with_failing_disk.contains(node) && !traits_of(cluster_.backend()).is_simulated)
@@ -198,7 +199,7 @@ std::vector<int> StruckMembers::tend(std::vector<FaultRecord>& records) {
     if (joins == (cause.kind != "leave")) cause.took_effect = true;
     changed.push_back(cause.id);
   }
-  for (const auto& [node, what] : told_) {
+  for (const auto& [node, what] : pending_changes_) {
     if (presence_.is_held_down(node) || presence_.with_failing_disk.contains(node)) continue;
     if (what == MemberChange::remove) {
       // A fault has killed it, and many systems need a node's own help to remove it.
@@ -219,14 +220,14 @@ std::optional<StruckMembers::Change> StruckMembers::finish_change() {
     // Clients are told first, and some systems end a node that has left.
     if (next->what == MemberChange::remove) presence_.outside.insert(next->node);
     cluster_.members().tell_members(next->node, next->what);
-    told_.emplace(next->node, next->what);
+    pending_changes_.emplace(next->node, next->what);
   }
-  for (const auto& [node, what] : told_) {
+  for (const auto& [node, what] : pending_changes_) {
     const std::optional<std::string> answer = cluster_.members().members_answer(node);
     if (!answer) continue;
     answer_ = *answer;
     std::optional<Change> done = Change{node, what};
-    told_.erase(node);
+    pending_changes_.erase(node);
     return done;
   }
   return std::nullopt;

@@ -91,7 +91,7 @@ class StruckMembers final : public Subject {
   std::map<int, Injection> injections_;  // by the record's id
   std::map<NodeName, int> last_;         // the id of the last fault that targeted each node
   // The changes that were requested and that the system has not accepted yet.
-  std::map<NodeName, MemberChange> told_;
+  std::map<NodeName, MemberChange> pending_changes_;
   // Nodes that the leader was asked to remove. Each must be replaced, but not before the given
   // time.
   std::map<NodeName, Time> unconfirmed_;

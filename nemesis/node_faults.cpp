@@ -15,7 +15,7 @@ bool refuses(const DiskRule& rule) { return rule.is_full || rule.is_broken; }
 
 FaultOrder StruckClocks::aim(const FaultDescription&, const FaultOrder& order,
                              FaultRecord& record) {
-  const std::vector<std::string> words = aim_.words_of(order);
+  const std::vector<std::string> words = aim_.targets_of(order);
   const ResolvedTargets chosen = aim_.resolve(words);
   record.targets = chosen.nodes;
   record.detail = fmt::format("{}: {}", aim_.detail_of(words, chosen),
@@ -132,7 +132,7 @@ std::uint64_t StruckDisks::Injection::disturbed(const DiskCounters& now,
 }
 
 FaultOrder StruckDisks::aim(const FaultDescription&, const FaultOrder& order, FaultRecord& record) {
-  const std::vector<std::string> words = aim_.words_of(order);
+  const std::vector<std::string> words = aim_.targets_of(order);
   const ResolvedTargets chosen = aim_.resolve(words);
   Amounts amounts = amounts_of(order.kind, order.parameters);
   record.targets = chosen.nodes;
@@ -215,7 +215,7 @@ void StruckDisks::clear(Time, Refusals& refused) {
   // Some end a while after their disk has failed them.
   for (const std::string& node : std::set<std::string>(failed_)) {
     attempt(refused, [&] {
-      revive(node);
+      restart_if_exited(node);
       failed_.erase(node);
     });
   }
@@ -240,18 +240,18 @@ void StruckDisks::set_disk(const std::string& node, Refusals& refused) {
       presence_.with_failing_disk.erase(node);
     }
     if (wanted == DiskRule{}) ruled_.erase(node);
-    if (!refuses(wanted) && failed_.contains(node)) revive(node);
+    if (!refuses(wanted) && failed_.contains(node)) restart_if_exited(node);
   });
 }
 
 // Where another fault holds it down it was stopped, and did not end by itself.
-void StruckDisks::revive(const std::string& node) {
+void StruckDisks::restart_if_exited(const std::string& node) {
   if (cluster_.status(node).state == NodeState::exited) cluster_.start(node);
 }
 
 FaultOrder ThreadStalls::aim(const FaultDescription&, const FaultOrder& order,
                              FaultRecord& record) {
-  const std::vector<std::string> words = aim_.words_of(order);
+  const std::vector<std::string> words = aim_.targets_of(order);
   const ResolvedTargets targets = aim_.resolve(words);
   Amounts amounts = amounts_of(order.kind, order.parameters);
   record.targets = targets.nodes;

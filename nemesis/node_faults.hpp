@@ -75,7 +75,7 @@ class StruckDisks final : public Subject {
   };
   void set_disk(const std::string& node, Refusals& refused);
   // Restarts a node that exited while its disk was failing.
-  void revive(const std::string& node);
+  void restart_if_exited(const std::string& node);
 
   Cluster& cluster_;
   Aim& aim_;

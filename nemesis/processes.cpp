@@ -36,7 +36,7 @@ std::vector<std::string> restart_order(const std::vector<std::string>& words,
 
 FaultOrder StruckProcesses::aim(const FaultDescription& fault, const FaultOrder& order,
                                 FaultRecord& record) {
-  std::vector<std::string> words = aim_.words_of(order);
+  std::vector<std::string> words = aim_.targets_of(order);
   if (fault.name == "upgrade" && words == fault.usual_targets) {
     std::vector<std::string> old = cluster_.nodes();
     std::erase_if(old, [&](const std::string& node) { return upgraded_.contains(node); });

@@ -27,7 +27,7 @@ class TakenOver final : public Generator {
       auto* const operation = std::get_if<OfferedOperation>(&offer);
       if (std::holds_alternative<Exhausted>(offer)) {
         schedule_ = nullptr;
-        return Pending{context.now + between_questions};
+        return Pending{context.now + next_schedule_poll_interval};
       }
       if (operation == nullptr) return offer;
       if (inherited_ > 0 && is_past(*operation)) {
@@ -35,8 +35,8 @@ class TakenOver final : public Generator {
         continue;
       }
       // What is offered is executed without another question.
-      if (operation->time > context.now + between_questions) {
-        return Pending{context.now + between_questions};
+      if (operation->time > context.now + next_schedule_poll_interval) {
+        return Pending{context.now + next_schedule_poll_interval};
       }
       asked_at_ = context.now;
       offered_ = {operation->f, fault_order_from(operation->value).slot};
@@ -107,7 +107,7 @@ class TakenOver final : public Generator {
 
 }  // namespace
 
-GeneratorPtr taken_over(GeneratorPtr schedule, NextSchedule next) {
+GeneratorPtr replaceable_schedule(GeneratorPtr schedule, NextSchedule next) {
   return std::make_unique<TakenOver>(std::move(schedule), std::move(next));
 }
 

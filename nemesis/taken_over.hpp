@@ -15,10 +15,10 @@ namespace faultrig {
 // Returns a replacement schedule, or nullopt to keep the current one.
 using NextSchedule = std::function<std::optional<GeneratorPtr>(Time now)>;
 // The longest time between two calls of a NextSchedule.
-inline constexpr Duration between_questions = std::chrono::milliseconds(20);
+inline constexpr Duration next_schedule_poll_interval = std::chrono::milliseconds(20);
 
 // Returns a generator that follows `schedule` until `next` supplies a replacement. It is never
 // exhausted, because one may still come.
-GeneratorPtr taken_over(GeneratorPtr schedule, NextSchedule next);
+GeneratorPtr replaceable_schedule(GeneratorPtr schedule, NextSchedule next);
 
 }  // namespace faultrig

@@ -32,12 +32,12 @@ const std::vector<std::string>& target_roles() {
 }
 
 std::size_t fewest_nodes(const FaultDescription& fault, const std::vector<std::string>& targets) {
-  if (fault.family == FaultFamily::partition) return fault.fewest_nodes;  // draws its own side
+  if (fault.family == FaultFamily::partition) return fault.min_nodes;  // draws its own side
   const std::vector<std::string>& chosen = targets.empty() ? fault.usual_targets : targets;
   const bool only_minority =
       !chosen.empty() &&
       std::ranges::all_of(chosen, [](const std::string& word) { return word == "minority"; });
-  return only_minority ? 3 : fault.fewest_nodes;
+  return only_minority ? 3 : fault.min_nodes;
 }
 
 std::vector<std::string> useful_kinds(std::string_view family, std::size_t nodes,
@@ -103,7 +103,7 @@ ResolvedTargets resolve_targets(const std::vector<std::string>& words,
   return {resolved, note};
 }
 
-std::vector<std::string> Aim::words_of(const FaultOrder& order) {
+std::vector<std::string> Aim::targets_of(const FaultOrder& order) {
   if (!order.targets.empty()) return order.targets;
   const FaultDescription* fault = find_fault(order.kind);
   if (fault != nullptr && !fault->usual_targets.empty()) return fault->usual_targets;

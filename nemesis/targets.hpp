@@ -58,7 +58,7 @@ class Aim {
 
   Random& random() { return random_; }
   // Returns the order's roles or node names; if it has none, the kind's default or a random role.
-  std::vector<std::string> words_of(const FaultOrder& order);
+  std::vector<std::string> targets_of(const FaultOrder& order);
   // Resolves roles and node names to nodes, leaving out the spared ones.
   ResolvedTargets resolve(const std::vector<std::string>& words);
   // Describes the selection, as in "n1 n3" or "no minority among 2 nodes", followed by its note.

@@ -26,12 +26,12 @@ std::string overview_chart(const Report& report);
 
 // An arrow between two operations, given by their event indices. It shows why one precedes the
 // other, or should have been visible to it.
-struct Tie {
+struct OrderEdge {
   enum class Kind { same_process, read_it, missed_it };
   std::int64_t from;
   std::int64_t to;
   Kind kind;
-  friend bool operator==(const Tie&, const Tie&) = default;
+  friend bool operator==(const OrderEdge&, const OrderEdge&) = default;
 };
 
 // Draws operations as bars, one in each row, below the first few `faults`, which may be null.
@@ -44,7 +44,7 @@ struct Tie {
 std::string close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
                            const ActiveFaults* faults,
                            const std::map<std::int64_t, std::string>& labels = {},
-                           std::span<const Tie> ties = {});
+                           std::span<const OrderEdge> ties = {});
 
 // Maps an operation's event index to the number of the explanation's step that mentions it.
 using StepNumbers = std::map<std::int64_t, std::size_t>;

@@ -80,18 +80,18 @@ void print_chapter(const Chapter& chapter, std::string_view lead, ScreenText& te
   const std::string hidden = hidden_words(chapter.steps, max_steps);
   if (!hidden.empty()) text.paragraph(hidden, 2);
   text.line("");
-  if (chapter.in_force) {
-    const ActiveFaults& faults = *chapter.in_force;
+  if (chapter.faults) {
+    const ActiveFaults& faults = *chapter.faults;
     if (faults.empty()) text.entry("active fault", "none at that time");
     const std::string_view label = chapter.are_faults_earlier ? "prior fault" : "active fault";
     for (std::size_t i = 0; i < faults.size() && i < max_active; ++i) {
-      text.entry(i == 0 ? label : "", faults[i].words);
+      text.entry(i == 0 ? label : "", faults[i].description);
     }
     const std::string hidden_faults = hidden_words(faults, max_active);
     if (!hidden_faults.empty()) text.entry("", hidden_faults);
   }
-  for (std::size_t i = 0; i < chapter.helps.size(); ++i) {
-    text.entry(i == 0 ? "what to try" : "", chapter.helps[i].text);
+  for (std::size_t i = 0; i < chapter.suggestions.size(); ++i) {
+    text.entry(i == 0 ? "what to try" : "", chapter.suggestions[i].text);
   }
 }
 
@@ -201,7 +201,7 @@ std::string first_screen(const Report& report, const Story& told, const Screen& 
     if (!told.caveat.empty()) text.paragraph(told.caveat, 0);
     text.paragraph(told.lead, 0);
     print_chapter(told.chapters.front(), told.lead, text);
-    const std::string& pitfall = told.chapters.front().pitfall;
+    const std::string& pitfall = told.chapters.front().likely_cause;
     if (!pitfall.empty() && (report.record == nullptr || !has_better_cause(*report.record))) {
       text.entry("likely cause", pitfall);
     }

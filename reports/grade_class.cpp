@@ -32,30 +32,30 @@ std::string junit_case(const Grade& grade, const ItemGrade& item) {
       fmt::format("    <testcase classname=\"{}.{}\" name=\"{}\">\n", escape_markup(grade.lab),
                   escape_markup(grade.submission), escape_markup(item.id));
   const std::string reason = escape_markup(item.reason);
-  if (item.standing == ItemStanding::lost) {
+  if (item.status == ItemStatus::lost) {
     text += fmt::format("      <failure type=\"{}\" message=\"{}\">{}</failure>\n",
                         escape_markup(item.finding.empty() ? item.guarantee : item.finding), reason,
                         escape_markup(shortened(explanation_of(item), longest_case)));
-  } else if (item.standing != ItemStanding::earned) {
+  } else if (item.status != ItemStatus::earned) {
     text += fmt::format("      <skipped message=\"{}\"/>\n", reason);
   }
   return text + "    </testcase>\n";
 }
 
 // "good", "bad", "odd": what the style of lists calls it.
-std::string_view css_of_item(ItemStanding standing) {
-  return standing == ItemStanding::earned ? "good" : standing == ItemStanding::lost ? "bad" : "odd";
+std::string_view css_of_item(ItemStatus standing) {
+  return standing == ItemStatus::earned ? "good" : standing == ItemStatus::lost ? "bad" : "odd";
 }
 
 // What nobody has graded has no number, since a 0 looks like lost points.
 std::string item_cell(const ItemGrade& item) {
-  return fmt::format("<td class='number {}' title='{}'>{}</td>", css_of_item(item.standing),
+  return fmt::format("<td class='number {}' title='{}'>{}</td>", css_of_item(item.status),
                      escape_markup(item.reason),
                      item.is_graded() ? fmt::format("{}", item.points()) : "?");
 }
 
 std::string points_cell(const Grade& grade) {
-  const int open = grade.not_judged();
+  const int open = grade.ungraded_points();
   return open == 0
              ? fmt::format("<td class='number'>{}</td>", grade.points())
              : fmt::format("<td class='number odd' title='{} points were not graded'>{} + ?</td>",
@@ -71,8 +71,8 @@ std::string class_row(const Grade& grade, std::size_t number) {
 
 // With the commands that show why items are ungraded. One is enough if the work was not run at all.
 std::vector<std::string> notes_on(const Grade& grade) {
-  std::vector<std::string> notes = for_staff_of(grade);
-  const auto waiting = std::ranges::count(grade.items, ItemStanding::waiting, &ItemGrade::standing);
+  std::vector<std::string> notes = staff_notes_of(grade);
+  const auto waiting = std::ranges::count(grade.items, ItemStatus::waiting, &ItemGrade::status);
   if (waiting > 0) {
     notes.insert(notes.begin(), fmt::format("incomplete: {} of {} items were not graded", waiting,
                                             grade.items.size()));
@@ -93,12 +93,12 @@ std::string class_chapter(const Grade& grade, std::size_t number) {
   if (!grade.refusal.empty()) text += "<pre>" + escape_markup(grade.refusal) + "</pre>\n";
   for (const ItemGrade& item : grade.items) {
     // What holds for all of them was said above.
-    if (item.standing != ItemStanding::lost || !grade.refusal.empty()) continue;
+    if (item.status != ItemStatus::lost || !grade.refusal.empty()) continue;
     text += fmt::format(
         "<details><summary><span class='bad'>{}: {}{} lost.</span> {}</summary><pre>{}"
         "</pre></details>\n",
-        escape_markup(item.title), item.decided ? "" : "invalid, ",
-        counted(static_cast<std::uint64_t>(item.most - item.points()), "point"),
+        escape_markup(item.title), item.override_points ? "" : "invalid, ",
+        counted(static_cast<std::uint64_t>(item.max_points - item.points()), "point"),
         markup_with_code(capital(item.reason)), markup_with_code(explanation_of(item)));
   }
   const std::vector<std::string> notes = notes_on(grade);
@@ -118,7 +118,7 @@ std::vector<SharedMistake> shared_mistakes(const std::vector<Grade>& grades) {
   std::vector<SharedMistake> all;
   for (const Grade& grade : grades) {
     for (const ItemGrade& item : grade.items) {
-      if (item.standing != ItemStanding::lost || item.finding.empty()) continue;
+      if (item.status != ItemStatus::lost || item.finding.empty()) continue;
       auto at = std::ranges::find_if(all, [&](const SharedMistake& one) {
         return one.finding == item.finding && one.item == item.id;
       });
@@ -167,14 +167,14 @@ std::string grades_csv(const std::vector<Grade>& grades) {
   }
   text += ",for_staff,not_judged\r\n";
   for (const Grade& grade : grades) {
-    const std::string total = grade.not_judged() == 0 ? std::to_string(grade.points()) : "";
-    text += fmt::format("{},{},{}", csv_field(grade.submission), total, grade.most());
+    const std::string total = grade.ungraded_points() == 0 ? std::to_string(grade.points()) : "";
+    text += fmt::format("{},{},{}", csv_field(grade.submission), total, grade.max_points());
     for (const ItemGrade& item : grade.items) {
       text += "," + (item.is_graded() ? std::to_string(item.points()) : "");
     }
     text +=
         fmt::format(",{},{}\r\n", csv_field(fmt::format("{}", fmt::join(notes_on(grade), "; "))),
-                    grade.not_judged());
+                    grade.ungraded_points());
   }
   return text;
 }
@@ -196,9 +196,8 @@ std::string grades_junit(const std::vector<Grade>& grades) {
     std::string cases;
     for (const ItemGrade& item : grade.items) {
       cases += junit_case(grade, item);
-      failures += item.standing == ItemStanding::lost ? 1 : 0;
-      skipped +=
-          item.standing == ItemStanding::lost || item.standing == ItemStanding::earned ? 0 : 1;
+      failures += item.status == ItemStatus::lost ? 1 : 0;
+      skipped += item.status == ItemStatus::lost || item.status == ItemStatus::earned ? 0 : 1;
     }
     text += fmt::format(
         "  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"0\" skipped=\"{}\" "
@@ -211,7 +210,7 @@ std::string grades_junit(const std::vector<Grade>& grades) {
 
 std::string grades_html(const std::vector<Grade>& grades) {
   const std::string lab = grades.empty() ? "grades" : grades.front().lab;
-  const auto has_all = [](const Grade& grade) { return grade.points() == grade.most(); };
+  const auto has_all = [](const Grade& grade) { return grade.points() == grade.max_points(); };
   const auto full = static_cast<std::uint64_t>(std::ranges::count_if(grades, has_all));
   const std::string banner = page_banner(
       "neutral", "GRADES", lab,
@@ -221,7 +220,7 @@ std::string grades_html(const std::vector<Grade>& grades) {
   if (!grades.empty()) {
     for (const ItemGrade& item : grades.front().items) {
       text += fmt::format("<th class='number' title='{}'>{} ({})</th>", escape_markup(item.title),
-                          escape_markup(item.id), item.most);
+                          escape_markup(item.id), item.max_points);
     }
   }
   text += "</tr></thead><tbody>\n";

@@ -24,9 +24,9 @@ constexpr std::array item_standing_words = {"waiting", "earned", "lost", "unjudg
 int share_of_seeds(const Grade& grade) {
   std::uint64_t asked = 0, judged = 0;
   for (const ItemGrade& item : grade.items) {
-    if (item.standing != ItemStanding::earned) continue;
-    asked += item.asked;
-    judged += std::min(item.asked, item.seeds);
+    if (item.status != ItemStatus::earned) continue;
+    asked += item.planned_seeds;
+    judged += std::min(item.planned_seeds, item.seeds);
   }
   return asked == 0 ? 100 : static_cast<int>(judged * 100 / asked);
 }
@@ -43,7 +43,7 @@ Value points_or_blank(const ItemGrade& item) {
 }
 
 Value points_or_blank(const Grade& grade) {
-  return grade.not_judged() == 0 ? Value(grade.points()) : Value();
+  return grade.ungraded_points() == 0 ? Value(grade.points()) : Value();
 }
 
 Value without_blanks(const Value& object) {
@@ -53,17 +53,18 @@ Value without_blanks(const Value& object) {
 }
 
 Value test_of(const ItemGrade& item, std::size_t number) {
-  const bool is_earned = item.standing == ItemStanding::earned;
+  const bool is_earned = item.status == ItemStatus::earned;
   const Value status = item.is_graded() ? Value(is_earned ? "passed" : "failed") : Value();
-  return without_blanks(Value::map({{"name", visible(item.title)},
-                                    {"number", fmt::format("{}", number)},
-                                    {"score", points_or_blank(item)},
-                                    {"max_score", item.is_graded() ? Value(item.most) : Value()},
-                                    {"status", status},
-                                    {"output", plain_text(explanation_of(item))},
-                                    {"output_format", "text"},
-                                    {"tags", Value::list({Value(item.guarantee)})},
-                                    {"visibility", item.visibility}}));
+  return without_blanks(
+      Value::map({{"name", visible(item.title)},
+                  {"number", fmt::format("{}", number)},
+                  {"score", points_or_blank(item)},
+                  {"max_score", item.is_graded() ? Value(item.max_points) : Value()},
+                  {"status", status},
+                  {"output", plain_text(explanation_of(item))},
+                  {"output_format", "text"},
+                  {"tags", Value::list({Value(item.guarantee)})},
+                  {"visibility", item.visibility}}));
 }
 
 // Students read it at once, so it counts only the items that they may see by then.
@@ -85,23 +86,23 @@ static void list_fields(StoredFields& fields, ItemGrade& item) {
     item.visibility = "visible";
     const std::string standing = fields.stored().string_or("standing", "");
     const auto word = std::find(item_standing_words.begin(), item_standing_words.end(), standing);
-    item.standing = static_cast<ItemStanding>(word - item_standing_words.begin());
+    item.status = static_cast<ItemStatus>(word - item_standing_words.begin());
   } else {
-    fields.write_only("standing", to_string(item.standing));
+    fields.write_only("standing", to_string(item.status));
   }
   fields("title", item.title);
   fields("guarantee", item.guarantee);
   fields("visibility", item.visibility);
   fields.write_only("points", points_or_blank(item));
-  fields.unless_empty("decided", item.decided);
-  fields("most", item.most);
+  fields.unless_empty("decided", item.override_points);
+  fields("most", item.max_points);
   fields("reason", item.reason);
   fields("finding", item.finding);
   fields("mistake", item.mistake);
   fields("story", item.story);
   fields("repeat_with", item.repeat_with);
   fields("hint", item.hint);
-  fields("asked", item.asked);
+  fields("asked", item.planned_seeds);
   fields("seeds", item.seeds);
   fields("unknown", item.unknown);
   fields("basis", item.basis);
@@ -115,8 +116,8 @@ static void list_fields(StoredFields& fields, Grade& grade) {
   fields("version", grade.version);
   fields("refusal", grade.refusal);
   fields.write_only("points", points_or_blank(grade));
-  fields.write_only("most", grade.most());
-  fields.write_only("not_judged", grade.not_judged());
+  fields.write_only("most", grade.max_points());
+  fields.write_only("not_judged", grade.ungraded_points());
   fields("complete", grade.is_complete);
   fields("for_staff", grade.for_staff);
   fields("items", grade.items);
@@ -125,7 +126,7 @@ static void list_fields(StoredFields& fields, Grade& grade) {
   if (fields.is_reading()) grade.seconds = static_cast<double>(milliseconds) / 1000;
 }
 
-std::string_view to_string(ItemStanding standing) {
+std::string_view to_string(ItemStatus standing) {
   return item_standing_words.at(static_cast<std::size_t>(standing));
 }
 
@@ -135,24 +136,24 @@ int Grade::points() const {
   return sum;
 }
 
-int Grade::most() const {
+int Grade::max_points() const {
   int sum = 0;
-  for (const ItemGrade& item : items) sum += item.most;
+  for (const ItemGrade& item : items) sum += item.max_points;
   return sum;
 }
 
-int Grade::not_judged() const {
+int Grade::ungraded_points() const {
   int sum = 0;
-  for (const ItemGrade& item : items) sum += item.is_graded() ? 0 : item.most;
+  for (const ItemGrade& item : items) sum += item.is_graded() ? 0 : item.max_points;
   return sum;
 }
 
 std::string summary_of(const Grade& grade) {
   const auto lost = std::count_if(grade.items.begin(), grade.items.end(), [](const auto& item) {
-    return item.standing == ItemStanding::lost && !item.decided;
+    return item.status == ItemStatus::lost && !item.override_points;
   });
-  std::string text = fmt::format("{} of {} points", grade.points(), grade.most());
-  if (grade.not_judged() > 0) text += fmt::format(", {} not graded", grade.not_judged());
+  std::string text = fmt::format("{} of {} points", grade.points(), grade.max_points());
+  if (grade.ungraded_points() > 0) text += fmt::format(", {} not graded", grade.ungraded_points());
   if (const int share = share_of_seeds(grade); share < 100) {
     text += fmt::format(", graded on {}% of the seeds", share);
   }
@@ -160,12 +161,12 @@ std::string summary_of(const Grade& grade) {
     text += fmt::format(", {} invalid", counted(static_cast<std::uint64_t>(lost), "item"));
   }
   const auto decided = std::ranges::count_if(
-      grade.items, [](const ItemGrade& item) { return item.decided.has_value(); });
+      grade.items, [](const ItemGrade& item) { return item.override_points.has_value(); });
   if (decided > 0) {
     text +=
         fmt::format(", {} decided by staff", counted(static_cast<std::uint64_t>(decided), "item"));
   }
-  const std::size_t doubts = for_staff_of(grade).size();
+  const std::size_t doubts = staff_notes_of(grade).size();
   if (doubts > 0) text += fmt::format(", {} for staff", counted(doubts, "note"));
   return text;
 }
@@ -177,7 +178,7 @@ std::string explanation_of(const ItemGrade& item) {
     text += fmt::format("\nTo see why, run the following in the solution's folder:\n  {}\n",
                         item.repeat_with);
   }
-  if (item.standing != ItemStanding::lost) return text;
+  if (item.status != ItemStatus::lost) return text;
   if (!item.mistake.empty()) text += "\n" + item.mistake + "\n";
   if (!item.story.empty()) text += "\n" + item.story;
   if (!item.hint.empty()) text += "\nHint: " + item.hint + "\n";
@@ -188,7 +189,7 @@ std::string explanation_of(const ItemGrade& item) {
   return text;
 }
 
-std::vector<std::string> for_staff_of(const Grade& grade) {
+std::vector<std::string> staff_notes_of(const Grade& grade) {
   std::vector<std::string> all = grade.for_staff;
   for (const ItemGrade& item : grade.items) {
     for (const std::string& note : item.for_staff) all.push_back(item.id + ": " + note);
@@ -205,7 +206,7 @@ Grade read_grade_json(std::string_view text, const std::string& file) {
   } catch (const JsonError& error) {
     throw UsageError(fmt::format("{} at byte {}", error.what(), error.byte), "", file);
   }
-  refuse_newer(value, grade_format, file);
+  reject_newer_format(value, grade_format, file);
   const Value* items = value.find("items");
   if (items == nullptr || !items->is_list()) {
     throw UsageError("this is not a valid grade file",
@@ -223,7 +224,7 @@ Grade read_grade_json(std::string_view text, const std::string& file) {
 std::string gradescope_json(const Grade& grade) {
   Value::List tests;
   for (const ItemGrade& item : grade.items) tests.push_back(test_of(item, tests.size() + 1));
-  const std::vector<std::string> notes = for_staff_of(grade);
+  const std::vector<std::string> notes = staff_notes_of(grade);
   return to_json(without_blanks(Value::map(
              {{"score", points_or_blank(grade)},
               {"execution_time", grade.seconds},

@@ -14,38 +14,38 @@
 
 namespace faultrig {
 
-enum class ItemStanding {
+enum class ItemStatus {
   waiting,  // not graded yet
   earned,
   lost,
-  unjudged,  // grading failed because of the host or ran out of time; no points yet
+  ungraded,  // grading failed because of the host or ran out of time; no points yet
 };
-std::string_view to_string(ItemStanding standing);
+std::string_view to_string(ItemStatus standing);
 
 struct ItemGrade {
   std::string id;
   std::string title;
   std::string guarantee;   // "safe"
   std::string visibility;  // Gradescope's visibility setting
-  int most = 0;            // the points available
-  ItemStanding standing = ItemStanding::waiting;
-  std::string reason;         // one line: "no failure in 200 seeds: the rate is below 1.5 %"
-  std::string finding;        // for a failed item, the anomaly: "linearizable: stale read"
-  std::string mistake;        // the usual cause of that anomaly; may be empty
-  std::string story;          // the explanation of the failing run
-  std::string repeat_with;    // the command that reproduces it, or why it is ungraded
-  std::string hint;           // the lab's hint for this item
-  std::uint64_t asked = 0;    // the number of seeds planned
-  std::uint64_t seeds = 0;    // the number of seeds run
-  std::uint64_t unknown = 0;  // how many of those had an unknown verdict
+  int max_points = 0;      // the points available
+  ItemStatus status = ItemStatus::waiting;
+  std::string reason;               // one line: "no failure in 200 seeds: the rate is below 1.5 %"
+  std::string finding;              // for a failed item, the anomaly: "linearizable: stale read"
+  std::string mistake;              // the usual cause of that anomaly; may be empty
+  std::string story;                // the explanation of the failing run
+  std::string repeat_with;          // the command that reproduces it, or why it is ungraded
+  std::string hint;                 // the lab's hint for this item
+  std::uint64_t planned_seeds = 0;  // the number of seeds planned
+  std::uint64_t seeds = 0;          // the number of seeds run
+  std::uint64_t unknown = 0;        // how many of those had an unknown verdict
   std::vector<std::string> for_staff;  // notes for manual review
-  std::string basis;           // identifies the inputs, so a grade can be reused; may be empty
-  std::optional<int> decided;  // points set by the staff, which override the result
+  std::string basis;  // identifies the inputs, so a grade can be reused; may be empty
+  std::optional<int> override_points;  // points set by the staff, which override the result
 
-  int points() const { return decided.value_or(standing == ItemStanding::earned ? most : 0); }
-  bool is_graded() const {
-    return standing == ItemStanding::earned || standing == ItemStanding::lost;
+  int points() const {
+    return override_points.value_or(status == ItemStatus::earned ? max_points : 0);
   }
+  bool is_graded() const { return status == ItemStatus::earned || status == ItemStatus::lost; }
 };
 
 struct Grade {
@@ -59,8 +59,8 @@ struct Grade {
   bool is_complete = false;
 
   int points() const;
-  int most() const;        // the points available
-  int not_judged() const;  // the points of the items that are still ungraded
+  int max_points() const;       // the points available
+  int ungraded_points() const;  // the points of the items that are still ungraded
 };
 
 // Returns a summary like "17 of 20 points, 1 item lost, 1 note for staff". It also mentions
@@ -69,7 +69,7 @@ std::string summary_of(const Grade& grade);
 // Returns the full feedback on a failed or ungraded item: reason, explanation, hint and command.
 std::string explanation_of(const ItemGrade& item);
 // Returns all notes for the staff, one line each.
-std::vector<std::string> for_staff_of(const Grade& grade);
+std::vector<std::string> staff_notes_of(const Grade& grade);
 
 std::string grade_json(const Grade& grade);
 // Parses grade.json. Throws UsageError if the text is not valid.

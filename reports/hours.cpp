@@ -14,10 +14,10 @@ std::string in_megabytes(std::uint64_t bytes) {
   return fmt::format("{} MB", (bytes + megabyte - 1) / megabyte);
 }
 
-std::string row_of_hour(const Hour& hour) {
+std::string row_of_hour(const HourStatistics& hour) {
   const std::string cells[] = {
       std::to_string(hour.ok),      std::to_string(hour.failed),
-      std::to_string(hour.unknown), fmt::format("{} of {}", hour.served, hour.seconds),
+      std::to_string(hour.unknown), fmt::format("{} of {}", hour.available_seconds, hour.seconds),
       std::to_string(hour.faults),  in_megabytes(hour.memory_bytes),
       in_megabytes(hour.disk_bytes)};
   std::string row = fmt::format("<tr><td>{}</td>", hour.number);
@@ -27,18 +27,18 @@ std::string row_of_hour(const Hour& hour) {
 
 }  // namespace
 
-std::string hour_line(const Hour& hour) {
+std::string hour_line(const HourStatistics& hour) {
   return fmt::format(
       "hour {}: {} ok, {} failed, {} unknown; updates in {} of {} s; {}; memory {}, disk {}",
-      hour.number, hour.ok, hour.failed, hour.unknown, hour.served, hour.seconds,
+      hour.number, hour.ok, hour.failed, hour.unknown, hour.available_seconds, hour.seconds,
       counted(hour.faults, "fault"), in_megabytes(hour.memory_bytes),
       in_megabytes(hour.disk_bytes));
 }
 
-Value to_value(const Hour& hour) {
+Value to_value(const HourStatistics& hour) {
   return Value::map({{"hour", hour.number},
                      {"seconds", hour.seconds},
-                     {"seconds_with_update", hour.served},
+                     {"seconds_with_update", hour.available_seconds},
                      {"ok", hour.ok},
                      {"fail", hour.failed},
                      {"info", hour.unknown},
@@ -54,12 +54,12 @@ std::string dropped_words(const DroppedRecord& dropped) {
 }
 
 std::string hours_page(const std::string& title, const std::string& state,
-                       std::span<const Hour> hours) {
+                       std::span<const HourStatistics> hours) {
   std::string body =
       "<div class='scroll'><table "
       "class='hours'><thead><tr><th>hour</th><th>ok</th><th>failed</th><th>unknown</th><th>seconds "
       "with an update</th><th>faults</th><th>peak memory</th><th>disk</th></tr></thead><tbody>\n";
-  for (const Hour& hour : hours) body += row_of_hour(hour);
+  for (const HourStatistics& hour : hours) body += row_of_hour(hour);
   body +=
       "</tbody></table></div>\n"
       "<p>This page has no verdict. The verdict will be in <a href='report.html'>report.html</a> "

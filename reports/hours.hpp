@@ -10,10 +10,10 @@
 namespace faultrig {
 
 // The statistics of one hour of a long run.
-struct Hour {
+struct HourStatistics {
   int number = 1;
-  std::uint64_t seconds = 0;  // elapsed in this hour
-  std::uint64_t served = 0;   // how many of those seconds had a successful update
+  std::uint64_t seconds = 0;            // elapsed in this hour
+  std::uint64_t available_seconds = 0;  // how many of those seconds had a successful update
   std::uint64_t ok = 0, failed = 0, unknown = 0;
   std::uint64_t faults = 0;        // injected in this hour
   std::uint64_t memory_bytes = 0;  // faultrig's peak memory so far
@@ -22,8 +22,8 @@ struct Hour {
 
 // Returns a progress line: "hour 3: 7011380 ok, 185712 failed, 2122 unknown; updates in 3391 of
 // 3600 s; 3102 faults; ..."
-std::string hour_line(const Hour& hour);
-Value to_value(const Hour& hour);
+std::string hour_line(const HourStatistics& hour);
+Value to_value(const HourStatistics& hour);
 
 // Describes how many operations were checked and then dropped, and from when on the history is
 // complete.
@@ -32,6 +32,6 @@ std::string dropped_words(const DroppedRecord& dropped);
 // Returns an HTML page of all hours. `title` names the run, and `state` says how far checking has
 // got.
 std::string hours_page(const std::string& title, const std::string& state,
-                       std::span<const Hour> hours);
+                       std::span<const HourStatistics> hours);
 
 }  // namespace faultrig

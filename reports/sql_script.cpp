@@ -14,7 +14,7 @@
 namespace faultrig {
 namespace {
 
-using StatementKind = PlayedStatement::Kind;
+using StatementKind = ReplayedStatement::Kind;
 
 // By transaction. Those that the explanation cites have the numbers that it gives them.
 std::vector<std::string> session_names(const SqlReproduction& found) {
@@ -24,7 +24,7 @@ std::vector<std::string> session_names(const SqlReproduction& found) {
   for (const Operation& operation : found.anomaly.operations) {
     names.at(static_cast<std::size_t>(operation.process)) = fmt::format("T{}", ++count);
   }
-  for (const PlayedStatement& statement : found.play.statements) {
+  for (const ReplayedStatement& statement : found.play.statements) {
     std::string& name = names.at(statement.transaction);
     const Role role = found.schedule.transactions[statement.transaction].role;
     if (!name.empty()) continue;
@@ -55,7 +55,7 @@ std::string script_preface(const SqlReproduction& found, const SqlSetup& setup,
   text += paragraph(fmt::format("These statements showed it in {} of {} tries.", found.failures,
                                 found.repetitions));
   text += fmt::format("{0}\n{0} Why the results are wrong:\n", mark);
-  for (const Sentence& sentence : why_wrong(found.anomaly)) {
+  for (const Sentence& sentence : explain_isolation_anomaly(found.anomaly)) {
     text +=
         mark + "   " + wrapped(visible_line(sentence.text), mark + "     ").substr(mark.size() + 5);
   }
@@ -77,7 +77,7 @@ std::string script_preface(const SqlReproduction& found, const SqlSetup& setup,
   return text;
 }
 
-std::string drop_statement(const SqlPlay& play) {
+std::string drop_statement(const SqlReplayResult& play) {
   return fmt::format("DROP TABLE IF EXISTS {}", fmt::join(play.tables, ", "));
 }
 
@@ -137,7 +137,7 @@ step() {
 
 )sh";
 
-std::string shell_step(const PlayedStatement& statement, const std::string& session,
+std::string shell_step(const ReplayedStatement& statement, const std::string& session,
                        bool is_postgres) {
   std::string text = statement.text, expected;
   if (statement.kind == StatementKind::query) {
@@ -163,7 +163,7 @@ std::string sql_script(const SqlReproduction& found, const SqlSetup& setup) {
   for (const std::string& statement : found.play.schema) text += statement + ";\n";
   const std::vector<std::string> names = session_names(found);
   std::string_view current;
-  for (const PlayedStatement& statement : found.play.statements) {
+  for (const ReplayedStatement& statement : found.play.statements) {
     const std::string& session = names[statement.transaction];
     if (std::exchange(current, session) != session)
       text += fmt::format("\n-- Session {}\n", session);
@@ -205,7 +205,7 @@ std::string sql_shell_script(const SqlReproduction& found, const SqlSetup& setup
   for (const std::string& statement : found.play.schema) {
     text += fmt::format("prepare {}\n", bash_string(statement));
   }
-  for (const PlayedStatement& statement : found.play.statements) {
+  for (const ReplayedStatement& statement : found.play.statements) {
     text += shell_step(statement, names[statement.transaction], is_postgres);
   }
   return text + fmt::format("echo {}\nexit 1\n",
@@ -219,7 +219,7 @@ std::string isolation_tester_spec(const SqlReproduction& found, const SqlSetup& 
   const std::vector<std::string> names = session_names(found);
   std::map<std::string, std::vector<std::string>> steps;  // by session
   std::string permutation;
-  for (const PlayedStatement& statement : found.play.statements) {
+  for (const ReplayedStatement& statement : found.play.statements) {
     const std::string& session = names[statement.transaction];
     const std::string name = fmt::format("\"{}_{}\"", session, steps[session].size() + 1);
     const std::string remark =

@@ -12,7 +12,7 @@ namespace faultrig {
 
 struct SqlReproduction {
   SqlSchedule schedule;
-  SqlPlay play;                  // the recorded execution of the schedule
+  SqlReplayResult play;          // the recorded execution of the schedule
   NotIsolated::Anomaly anomaly;  // the anomaly in that execution
   int repetitions = 0;
   int failures = 0;  // how many of the repetitions showed it

@@ -175,7 +175,7 @@ void read_captured_messages(std::string_view capture, Time zero, MessageLog& log
   for (const auto& [connection, stream] : streams) stream.end(log);
 }
 
-Time lateness_of(const MessageLog& log, std::span<const Operation> operations) {
+Time capture_time_offset(const MessageLog& log, std::span<const Operation> operations) {
   std::map<std::string, std::vector<Time>> asked;  // by client
   for (const Operation& operation : operations) {
     if (operation.invoke_time > log.until()) break;
@@ -183,7 +183,7 @@ Time lateness_of(const MessageLog& log, std::span<const Operation> operations) {
   }
   std::map<std::string, std::size_t> seen;
   std::optional<Time> least;
-  for (const SeenMessage& message : log.messages()) {
+  for (const LoggedMessage& message : log.messages()) {
     const auto client = asked.find(message.from);
     if (client == asked.end()) continue;
     const std::size_t number = seen[message.from]++;
@@ -209,7 +209,7 @@ std::optional<MessageLog> captured_messages(const std::filesystem::path& run, Ti
   if (!operations.empty()) {
     MessageLog beginning(std::min(until, operations.front().invoke_time + enough));
     read_captured_messages(capture, *zero, beginning);
-    late = lateness_of(beginning, operations);
+    late = capture_time_offset(beginning, operations);
   }
   MessageLog log(until);
   read_captured_messages(capture, *zero + late, log);

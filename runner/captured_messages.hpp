@@ -24,7 +24,7 @@ void read_captured_messages(std::string_view capture, Time zero, MessageLog& log
 // Estimates by how much the log's times are later than the history's. A request is sent when its
 // operation is invoked, and a process has one at a time, so the smallest difference gives the
 // offset. `operations` must be in order of invocation.
-Time lateness_of(const MessageLog& log, std::span<const Operation> operations);
+Time capture_time_offset(const MessageLog& log, std::span<const Operation> operations);
 
 // Returns the messages in a run folder's capture, on the run's clock, or nothing without a capture.
 std::optional<MessageLog> captured_messages(const std::filesystem::path& run, Time until,

@@ -130,8 +130,8 @@ void ChildProcesses::start(std::size_t number, const std::vector<std::string>& c
   state_->start(number, command, output);
 }
 
-void ChildProcesses::start_copy(std::size_t number, const std::function<int()>& body,
-                                const std::filesystem::path& output) {
+void ChildProcesses::start_forked(std::size_t number, const std::function<int()>& body,
+                                  const std::filesystem::path& output) {
   state_->start(number, {"/proc/self/exe"}, output, InPlaceOfProgram{body});
 }
 
@@ -156,14 +156,14 @@ ChildProcesses::Ended ChildProcesses::wait() {
   }
 }
 
-void ChildProcesses::ask_to_end(std::size_t number) {
+void ChildProcesses::terminate(std::size_t number) {
   const auto found = state_->running.find(number);
   boost::system::error_code ignored;
   if (found != state_->running.end()) found->second.request_exit(ignored);
 }
 
-void ChildProcesses::ask_all_to_end() {
-  for (const auto& [number, cell] : state_->running) ask_to_end(number);
+void ChildProcesses::terminate_all() {
+  for (const auto& [number, cell] : state_->running) terminate(number);
 }
 
 }  // namespace faultrig

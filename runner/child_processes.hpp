@@ -37,16 +37,16 @@ class ChildProcesses {
              const std::filesystem::path& output);
   // Like `start`, but forks this process. The child runs `body` and exits with its result. This
   // process must have only one thread.
-  void start_copy(std::size_t number, const std::function<int()>& body,
-                  const std::filesystem::path& output);
+  void start_forked(std::size_t number, const std::function<int()>& body,
+                    const std::filesystem::path& output);
   std::size_t running() const;
   // Waits for the next child to exit. Returns nothing after `longest`, or if a signal arrives.
   std::optional<Ended> wait(std::chrono::milliseconds longest);
   // Waits for the next child to exit, without a timeout. At least one must be running.
   Ended wait();
   // Sends SIGTERM, on which a run heals its faults and reports what it has seen so far.
-  void ask_to_end(std::size_t number);
-  void ask_all_to_end();
+  void terminate(std::size_t number);
+  void terminate_all();
 
  private:
   struct State;

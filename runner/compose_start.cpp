@@ -74,7 +74,7 @@ ClientPorts named_ports(const live::Services& services, const live::ClientPrefer
                         int common) {
   ClientPorts ports;
   for (const live::ServiceNode& node : services.nodes) {
-    if (std::ranges::count(wish.ask, services.plans[node.service].name) == 0) continue;
+    if (std::ranges::count(wish.target_services, services.plans[node.service].name) == 0) continue;
     const std::uint16_t own = wish.port_of(node.name);
     ports[node.name] = own != 0 ? own : static_cast<std::uint16_t>(common);
   }
@@ -86,8 +86,8 @@ std::string start_and_choose(const ServiceStartParts& parts, live::ServiceCluste
                              StartedTarget& target) {
   const live::Services& services = *cluster.services();
   const live::ClientPreference wish = client_preference(services, parts.plan);
-  const live::SurveyParts survey{parts.cluster, cluster, parts.folder, parts.plan.ready,
-                                 [&] { return parts.cancellation.is_requested(); }};
+  const live::ServiceSurveyContext survey{parts.cluster, cluster, parts.folder, parts.plan.ready,
+                                          [&] { return parts.cancellation.is_requested(); }};
   live::ClientChoice choice;
   if (wish.protocols.empty()) {
     choice.ports = named_ports(services, wish, target.manifest.port);

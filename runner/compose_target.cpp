@@ -72,7 +72,8 @@ std::size_t misfits(const live::ClientProtocol& protocol, const Options& options
 std::string provisional_protocol(const Services& services, const live::ClientPreference& wish) {
   for (const live::KnownSystem& system : live::known_systems()) {
     for (const ServicePlan& service : services.plans) {
-      const bool may_be_used = wish.ask.empty() || std::ranges::count(wish.ask, service.name) > 0;
+      const bool may_be_used = wish.target_services.empty() ||
+                               std::ranges::count(wish.target_services, service.name) > 0;
       const bool is_built_for_it =
           service.image.empty() && std::ranges::count(service.ports, system.port) > 0;
       if (may_be_used && wish.protocols.contains(system.protocol) &&
@@ -101,15 +102,15 @@ std::vector<std::string> workloads_of(const Services& services, const std::strin
 // For clients that no probe can choose: of HTTP, of JSON lines, or a program.
 int settle_other_clients(Services& services, const live::ClientPreference& wish) {
   const std::vector<std::string> known = names_of_services(services);
-  if (wish.ask.empty() && known.size() > 1) {
-    const std::vector<std::string> offer = live::lines_for_application(services);
+  if (wish.target_services.empty() && known.size() > 1) {
+    const std::vector<std::string> offer = live::suggest_application_settings(services);
     throw SourcePlace{services.file}.error(
         "the file does not say which services the clients should use",
-        live::lines_to_add(
+        live::x_faultrig_hint(
             {offer.empty() ? fmt::format("ask: [{}]   # or some of them", fmt::join(known, ", "))
                            : offer.front()}));
   }
-  if (wish.ask.empty()) services.wish.ask = known;
+  if (wish.target_services.empty()) services.wish.ask = known;
   const ServicePlan& asked = *services.find(services.wish.ask.front());
   const auto node = std::ranges::find_if(services.nodes, [&](const live::ServiceNode& one) {
     return &services.plans[one.service] == &asked;
@@ -128,7 +129,7 @@ TargetManifest manifest_of_services(const Services& services) {
   manifest.file = services.file;
   manifest.name = services.project;
   manifest.summary = fmt::format("The services of {}", services.file);
-  manifest.promises = services.wish.promises;
+  manifest.promises = services.wish.consistency_models;
   manifest.fewest_nodes = manifest.most_nodes = static_cast<int>(services.nodes.size());
   manifest.keeps_data = false;
   manifest.ready_within = services.ready_within;
@@ -139,7 +140,7 @@ TargetManifest manifest_of_services(const Services& services) {
     service.name = plan.name;
     service.replicas = plan.replicas;
     service.place = plan.place;
-    for (const live::ServiceNeed& need : plan.needs) {
+    for (const live::ServiceDependency& need : plan.needs) {
       const ServicePlan* const needed = services.find(need.service);
       if (needed != nullptr && !needed->is_job) service.depends_on.push_back(need.service);
     }
@@ -233,10 +234,10 @@ std::string words_before_start(const ComposeTarget& target, const RunPlan& plan)
   const std::string merged = services.override_file.empty() ? "" : " and " + services.override_file;
   std::string text = fmt::format("read {}{} with {}\n", services.file, merged, services.reader);
   for (const std::string& note : services.notes) text += note + "\n";
-  const std::vector<std::string> offer = live::lines_for_application(services);
+  const std::vector<std::string> offer = live::suggest_application_settings(services);
   if (services.wish.ask.empty() && !offer.empty()) {
     text += fmt::format("the clients will use only a database. To test the application, {}\n",
-                        live::lines_to_add(offer));
+                        live::x_faultrig_hint(offer));
   }
   std::vector<std::string> started;
   for (const ServicePlan& service : services.plans) {

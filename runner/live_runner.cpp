@@ -104,7 +104,7 @@ class LiveRunner final : public InProcessRunner {
   using InProcessRunner::InProcessRunner;
 
   ExitCode host(const std::function<ExitCode()>& body) override {
-    if (const std::string warning = why_too_long(experiment_.plan);
+    if (const std::string warning = long_history_warning(experiment_.plan);
         !warning.empty() && !output_.quiet) {
       fmt::print(stderr, "warning: {}\n", warning);
     }
@@ -151,7 +151,7 @@ class LiveRunner final : public InProcessRunner {
     clients->secrets.mask_capture(folder.file("capture.pcapng"));
     if (long_run) long_run->close_logs(record);
     for (const NodeRecord& node : record.nodes) {
-      std::string warning = strange_trace_lines(folder.path(), node.name);
+      std::string warning = malformed_trace_warning(folder.path(), node.name);
       if (!warning.empty()) record.warnings.push_back(std::move(warning));
     }
     note_unread_trace_lines(folder.path(), events, record);
@@ -192,7 +192,7 @@ class LiveRunner final : public InProcessRunner {
     assert_that(tap.clients != nullptr, "a live run has the shared state of its clients");
     const auto start = is_first_run_ ? program_start : std::chrono::steady_clock::now();
     is_first_run_ = false;
-    std::optional<MachineTurn> branch_point;
+    std::optional<VmBranchPoint> branch_point;
     if (traits().runs_in_vm) branch_point.emplace();
     live::UndoJournal journal(folder, launcher_);
     const std::filesystem::path programs = live::with_reference_nodes(programs_folder());
@@ -203,7 +203,7 @@ class LiveRunner final : public InProcessRunner {
     StartedTarget target{experiment.manifest, setup ? setup(folder.file("clients.txt")) : nullptr};
     // The driver is created first, so that the run's clock includes the start of a compose file's
     // services. That start may replace `target.clients`, so they are looked up on each call.
-    const live::ClientMaker clients = [&](const live::ClientPlace& place) {
+    const live::ClientMaker clients = [&](const live::ClientContext& place) {
       return target.clients(place);
     };
     const auto driver = live::make_live_driver(*cluster, plan.timeout,
@@ -239,7 +239,7 @@ class LiveRunner final : public InProcessRunner {
     const bool has_role_source = !manifest.leader_log.empty() || !manifest.leader_command.empty();
     if (manifest.leader_event == told_leader_event && !has_role_source)
       observers.push_back(&leader);
-    std::optional<live::ServiceDesk> services;
+    std::optional<live::MaelstromServiceHost> services;
     if (!behind_stdio(manifest.command).empty()) {
       observers.push_back(&services.emplace(*cluster, *plan.seed));
     }
@@ -260,13 +260,13 @@ class LiveRunner final : public InProcessRunner {
     RunContext context{*counted, *driver, &folder};
     if (branch_point) observers.push_back(&*branch_point);
     const RunPlan& effective_plan =
-        branch_point ? branch_point->attach_to(context, experiment) : plan;
+        branch_point ? branch_point->install_hooks(context, experiment) : plan;
     RunRecord record =
         conduct(effective_plan, manifest, {experiment.faults, workload}, context, observers);
 
     // Add what only a live runner knows to the record.
     note_services(manifest, target.unasked, record);
-    if (branch_point) record.folder = folder_in_machine(record.plan);
+    if (branch_point) record.folder = folder_in_vm(record.plan);
     if (names_program(plan.target) && plan.faults.empty() && record.ready) {
       record.hints.emplace_back(
           "no faults were injected; try --faults partition, or kill, pause, clock and packet");

@@ -72,7 +72,7 @@ std::size_t available_memory() {
   return bytes;
 }
 
-std::string words_of_no_memory() {
+std::string out_of_memory_message() {
   for (const auto& [resource, flag] : {std::pair(RLIMIT_AS, "-v"), std::pair(RLIMIT_DATA, "-d")}) {
     rlimit bound{};
     if (getrlimit(resource, &bound) != 0 || bound.rlim_cur == RLIM_INFINITY) continue;

@@ -16,7 +16,7 @@ std::size_t available_memory();
 std::size_t peak_memory();
 
 // Returns the error message for running out of memory, with the limit, if one is set, and advice.
-std::string words_of_no_memory();
+std::string out_of_memory_message();
 
 // While this object exists, the whole process may allocate only `bytes` more. It has no effect
 // under sanitizers, or if the kernel does not enforce such limits.

@@ -112,7 +112,7 @@ ExitCode report_errors(const std::function<void()>& step) {
   } catch (const EnvironmentError& error) {
     return fail(error.what(), ExitCode::environment);
   } catch (const std::bad_alloc&) {
-    return fail(words_of_no_memory().c_str(), ExitCode::environment);
+    return fail(out_of_memory_message().c_str(), ExitCode::environment);
   } catch (const std::exception& error) {
     return fail(
         fmt::format("internal error: {}; please report it along with the command that you ran",

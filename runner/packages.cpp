@@ -44,7 +44,7 @@ bool fetch_packages(const std::vector<std::string>& names, Dependencies dependen
   if (dependencies == Dependencies::left_out) words.emplace_back("--alone");
   words.push_back(folder.string());
   words.insert(words.end(), names.begin(), names.end());
-  return live::run_to_end(words, live::ChildOutput::nothing).exit_code == 0;
+  return live::run_child_process(words, live::ChildOutput::nothing).exit_code == 0;
 }
 
 fs::path unpacked_packages(const std::vector<std::string>& names, const std::string& remedy,
@@ -53,11 +53,11 @@ fs::path unpacked_packages(const std::vector<std::string>& names, const std::str
   throw EnvironmentError("cannot fetch", fmt::format("{}", fmt::join(names, ", ")), 0, remedy);
 }
 
-std::string package_behind(const std::string& metapackage) {
+std::string resolve_metapackage(const std::string& metapackage) {
   const live::ChildResult result =
-      live::run_to_end({targets_folder() / "unpack_packages", "--resolve",
-                        package_folder({metapackage}), metapackage},
-                       live::ChildOutput::output);
+      live::run_child_process({targets_folder() / "unpack_packages", "--resolve",
+                               package_folder({metapackage}), metapackage},
+                              live::ChildOutput::output);
   return result.exit_code == 0 ? result.output.substr(0, result.output.find('\n')) : "";
 }
 

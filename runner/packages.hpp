@@ -25,6 +25,6 @@ std::filesystem::path unpacked_packages(const std::vector<std::string>& names,
                                         Dependencies dependencies = Dependencies::left_out);
 
 // Returns the package that a metapackage currently stands for, or "" if apt does not know it.
-std::string package_behind(const std::string& metapackage);
+std::string resolve_metapackage(const std::string& metapackage);
 
 }  // namespace faultrig

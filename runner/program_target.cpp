@@ -145,7 +145,7 @@ TargetManifest manifest_of_program(const std::string& target) {
                   "command = [{}]\nstdio = true\n",
                   name_of(file), fmt::join(workloads, "\", \""), fmt::join(words, ", ")),
       file);
-  tell_stdio(manifest.command, "--init", "documented");
+  add_stdio_flag(manifest.command, "--init", "documented");
   return manifest;
 }
 

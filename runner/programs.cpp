@@ -139,7 +139,8 @@ bool fetch_from_conda(const TargetManifest& manifest, const std::string& version
         conda,       "create",      "--yes",    "--quiet",       "--override-channels",
         "--channel", "conda-forge", "--prefix", folder / "conda"};
     command.insert(command.end(), packages.begin(), packages.end());
-    const live::ChildResult result = run_to_end(command, live::ChildOutput::output_and_errors);
+    const live::ChildResult result =
+        run_child_process(command, live::ChildOutput::output_and_errors);
     if (result.exit_code != 0) {
       fmt::print(stderr, "{}", result.output);
       return false;
@@ -162,9 +163,9 @@ void collect_versions(const Value& found, std::set<std::string>& versions) {
 // The oldest first. Empty if the search fails.
 std::vector<std::string> conda_versions(const std::string& package) {
   const live::ChildResult result =
-      run_to_end({conda_program(), "search", "--json", "--override-channels", "--channel",
-                  "conda-forge", package},
-                 live::ChildOutput::output);
+      run_child_process({conda_program(), "search", "--json", "--override-channels", "--channel",
+                         "conda-forge", package},
+                        live::ChildOutput::output);
   std::set<std::string> found;
   try {
     collect_versions(parse_json(result.output), found);
@@ -290,7 +291,7 @@ std::string ask_for_version(const RunPlan& plan, const TargetManifest& manifest)
   if (!libraries.empty()) command.push_back("LD_LIBRARY_PATH=" + libraries);
   std::ranges::move(live::PlaceholderFiller(values).command(manifest.programs.version),
                     std::back_inserter(command));
-  const live::ChildResult result = run_to_end(command, live::ChildOutput::output_and_errors);
+  const live::ChildResult result = run_child_process(command, live::ChildOutput::output_and_errors);
   constexpr std::size_t max_length = 100;
   std::istringstream lines(result.exit_code == 0 ? result.output : "");
   for (std::string line; std::getline(lines, line);) {

@@ -79,16 +79,16 @@ void collect(const StoredLog& log, const LeaderWatcher& watcher, Collected& all)
   std::error_code missing;
   const std::uintmax_t size = fs::file_size(log.file, missing);
   if (missing) return;
-  each_line(log, size > max_log_bytes ? size - max_log_bytes : 0,
-            [&](std::string_view line, Time at) {
-              std::string event;
-              std::string words = log.is_trace ? traced(line, event) : std::string(line);
-              if (const auto term = watcher.term_in(event, line)) {
-                all.leaders.push_back({at, log.node, *term});
-              }
-              ++all.counts[event];
-              all.lines.push_back({event, {at, log.node, shown(words, max_log_line_size)}});
-            });
+  for_each_log_line(log, size > max_log_bytes ? size - max_log_bytes : 0,
+                    [&](std::string_view line, Time at) {
+                      std::string event;
+                      std::string words = log.is_trace ? traced(line, event) : std::string(line);
+                      if (const auto term = watcher.term_in(event, line)) {
+                        all.leaders.push_back({at, log.node, *term});
+                      }
+                      ++all.counts[event];
+                      all.lines.push_back({event, {at, log.node, shown(words, max_log_line_size)}});
+                    });
 }
 
 constexpr std::size_t longest_unread_line = 120;
@@ -107,7 +107,7 @@ NamedLengths lengths_in(const fs::path& file) {
 
 }  // namespace
 
-std::string strange_trace_lines(const fs::path& run, const NodeName& node) {
+std::string malformed_trace_warning(const fs::path& run, const NodeName& node) {
   const fs::path file = run / "nodes" / node / node_log_names.back();
   std::uint64_t count = 0;
   std::string first;
@@ -200,8 +200,8 @@ std::vector<StoredLog> logs_of_run(const fs::path& run) {
   return logs;
 }
 
-void each_line(const StoredLog& log, std::uint64_t offset,
-               const std::function<void(std::string_view line, Time at)>& take) {
+void for_each_log_line(const StoredLog& log, std::uint64_t offset,
+                       const std::function<void(std::string_view line, Time at)>& take) {
   auto length = log.lengths.begin();
   std::string text;  // from the beginning of a line
   for (std::uint64_t read = offset;;) {
@@ -238,7 +238,7 @@ void note_unread_trace_lines(const fs::path& run, const std::vector<std::string>
     if (!log.is_trace) continue;
     std::uint64_t count = 0;
     std::string first;
-    each_line(log, 0, [&](std::string_view line, Time) {
+    for_each_log_line(log, 0, [&](std::string_view line, Time) {
       std::string storage;
       line = plain_log_line(line, storage);
       const bool is_whole = line.starts_with('{') && line.ends_with('}') &&

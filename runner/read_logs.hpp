@@ -24,7 +24,7 @@ NodeLogs read_node_logs(const std::filesystem::path& run, const TargetManifest* 
 
 // Returns a warning if some lines in the first 32 MiB of a node's trace are not JSON objects, and
 // otherwise "". A line that a kill has cut short does not count.
-std::string strange_trace_lines(const std::filesystem::path& run, const NodeName& node);
+std::string malformed_trace_warning(const std::filesystem::path& run, const NodeName& node);
 
 // Returns the Unix time at which the run's clock was 0. It is known only for live runs with a
 // packet capture, whose timestamps are Unix times.
@@ -47,8 +47,8 @@ struct StoredLog {
 std::vector<StoredLog> logs_of_run(const std::filesystem::path& run);
 
 // Calls `take` for each line from byte `offset` on. It holds one megabyte in memory at a time.
-void each_line(const StoredLog& log, std::uint64_t offset,
-               const std::function<void(std::string_view line, Time at)>& take);
+void for_each_log_line(const StoredLog& log, std::uint64_t offset,
+                       const std::function<void(std::string_view line, Time at)>& take);
 
 // The name in `"event": "NAME"`, for a line that is not valid JSON; empty if there is none.
 std::string event_named_in(std::string_view line);

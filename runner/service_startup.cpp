@@ -106,7 +106,7 @@ Connectivity ServiceStartup::probe(std::chrono::milliseconds timeout) {
     return !service.node.ready_when_port_accepts && pair.why == std::strerror(ECONNREFUSED);
   });
   if (std::ranges::all_of(replicas_, &Replica::is_ready)) return measured;
-  refuse_ended_nodes(*this, &folder_);  // the probe has left them out
+  throw_if_node_exited(*this, &folder_);  // the probe has left them out
   for (Replica& replica : replicas_) {
     if (replica.deadline && !replica.is_ready) check_readiness(replica, measured);
   }
@@ -124,11 +124,12 @@ std::chrono::milliseconds ServiceStartup::timeout_of(const Replica& replica) con
 void ServiceStartup::check_readiness(Replica& replica, const Connectivity& measured) {
   const bool was_setting_up = replica.is_setting_up;
   replica.log.read(max_startup_bytes, [&](std::string_view line) {
-    if (line == begins_setup || line == ends_setup) replica.is_setting_up = line == begins_setup;
+    if (line == setup_begin_line || line == setup_end_line)
+      replica.is_setting_up = line == setup_begin_line;
     if (line.starts_with("faultrig: bootstrapped")) replica.awaits_bootstrap = false;
     // What the setup prints, or a failed command, is not the service's own output.
     const bool is_own = !replica.is_setting_up && line.find(".command failed (") == line.npos;
-    if (is_own && replica.awaited_line && replica.awaited_line->is_in(std::string(line))) {
+    if (is_own && replica.awaited_line && replica.awaited_line->matches_line(std::string(line))) {
       replica.awaited_line.reset();
     }
   });
@@ -145,8 +146,8 @@ void ServiceStartup::check_readiness(Replica& replica, const Connectivity& measu
     replica.is_ready = replica.is_finished_job;
   }
   if (replica.is_ready || now < replica.deadline) return;
-  if (!own.broken.empty()) refuse_unready(*this, own, timeout_of(replica), &folder_);
-  refuse_silent_node(
+  if (!own.broken.empty()) throw_node_unreachable(*this, own, timeout_of(replica), &folder_);
+  throw_node_not_ready(
       {replica.name, replica.awaits_bootstrap ? "did not finish bootstrap.command"
                                               : missing_sign_of_readiness(replica.service->node)},
       timeout_of(replica), &folder_);

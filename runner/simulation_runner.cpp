@@ -18,10 +18,10 @@ namespace {
 void doubt_what_does_not_repeat(const ReadySimulation& simulation, JudgedRun& run) {
   const bool is_stepped = !behind_stdio(simulation.manifest.command).empty();
   if (!is_stepped || run.judgement.validity != Validity::invalid || !run.record.simulation) return;
-  const live::Lingering lingering;
+  const live::RealTimeProbe lingering;
   const JudgedRun again = simulate(simulation, *run.record.plan.seed, {});
   if (again.record.simulation->digest == run.record.simulation->digest) return;
-  doubt_anomalies(
+  downgrade_anomalies(
       "the same seed produced a different history: a node depends on a clock, random numbers, a "
       "thread or a global variable that the simulator does not control",
       run.judgement);
@@ -59,7 +59,7 @@ class SimulationRunner final : public InProcessRunner {
     simulation.plan.check_threads = folder == nullptr ? 1 : experiment_.plan.check_threads;
     if (folder == nullptr) return simulate(simulation, request.seed, extras);
 
-    NoteTaker notes;
+    CoverageRecorder notes;
     extras.folder = folder;
     extras.listener = &notes;
     const auto start = std::chrono::steady_clock::now();

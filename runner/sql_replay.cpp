@@ -15,7 +15,7 @@ namespace {
 // Does the work in place of the run's main phase.
 class SqlReplay final : public RunObserver {
  public:
-  explicit SqlReplay(const std::function<ExitCode(const PlaySql&)>& work) : work_(work) {}
+  explicit SqlReplay(const std::function<ExitCode(const SqlReplayFunction&)>& work) : work_(work) {}
 
   LiveTap tap() { return {this, clients_, &network_}; }
 
@@ -50,7 +50,7 @@ class SqlReplay final : public RunObserver {
     }
   }
 
-  const std::function<ExitCode(const PlaySql&)>& work_;
+  const std::function<ExitCode(const SqlReplayFunction&)>& work_;
   std::shared_ptr<live::ClientRun> clients_ = std::make_shared<live::ClientRun>();
   live::ClientNetwork* network_ = nullptr;
   bool has_begun_ = false;
@@ -61,7 +61,7 @@ class SqlReplay final : public RunObserver {
 }  // namespace
 
 ExitCode with_sql_cluster(const StoredRun& stored, const OutputOptions& output,
-                          const std::function<ExitCode(const PlaySql&)>& work) {
+                          const std::function<ExitCode(const SqlReplayFunction&)>& work) {
   RunPlan plan = stored.plan;
   plan.name = "replay";
   plan.faults.clear();

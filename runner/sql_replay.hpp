@@ -12,6 +12,6 @@ namespace faultrig {
 // Calls `work` once the cluster is ready, perhaps in a child process, and returns its exit code.
 // Throws EnvironmentError if the cluster does not start.
 ExitCode with_sql_cluster(const StoredRun& stored, const OutputOptions& output,
-                          const std::function<ExitCode(const PlaySql&)>& work);
+                          const std::function<ExitCode(const SqlReplayFunction&)>& work);
 
 }  // namespace faultrig

@@ -47,9 +47,9 @@ void store_sentences(const fs::path& file, const std::vector<std::string>& sente
 
 }  // namespace
 
-bool is_told_anew(const fs::path& run, const std::string& name) {
+bool was_report_rewritten(const fs::path& run, const std::string& name) {
   const bool may_be = name == "run.json" || name == "story.txt" || name == "report.html";
-  return may_be && stored_value(run / "run.json").find(told_name) != nullptr;
+  return may_be && read_optional_json(run / "run.json").find(told_name) != nullptr;
 }
 
 void add_to_reports(const fs::path& run, const std::vector<std::string>& sentences) {

@@ -11,6 +11,6 @@ namespace faultrig {
 // call. Throws EnvironmentError.
 void add_to_reports(const std::filesystem::path& run, const std::vector<std::string>& sentences);
 // Returns whether `add_to_reports` has rewritten this file, so that it differs from the original.
-bool is_told_anew(const std::filesystem::path& run, const std::string& name);
+bool was_report_rewritten(const std::filesystem::path& run, const std::string& name);
 
 }  // namespace faultrig

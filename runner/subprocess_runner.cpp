@@ -102,7 +102,7 @@ class SubprocessRunner final : public Runner {
                                 (request.overtime && is_late && !request.overtime->is_requested());
       if (may_continue && !trial.had_known_symptom) continue;
       trial.was_cancelled = true;
-      child.ask_all_to_end();  // it heals its faults first
+      child.terminate_all();  // it heals its faults first
     }
     --running_;
     trial.elapsed = machine_time() - began;

@@ -51,10 +51,11 @@ void doubt_unread_count(JudgedRun& run) {
                one.checker != "linearizable";
       });
   if (has_other_anomaly) return;
-  doubt_anomalies(fmt::format("no read succeeded before the first add, and the counter may have "
-                              "begun at {} or more; have `client.read` work before any add",
-                              initial),
-                  run.judgement, UnknownCause::undecided);
+  downgrade_anomalies(
+      fmt::format("no read succeeded before the first add, and the counter may have "
+                  "begun at {} or more; have `client.read` work before any add",
+                  initial),
+      run.judgement, UnknownCause::undecided);
 }
 
 }  // namespace faultrig

@@ -257,7 +257,7 @@ class EffectFinalPhase final : public Generator {
   }
 
   Time end_of_reads(const GeneratorContext& context) const {
-    const EffectRules& rules = load_.rules;
+    const ExactlyOnceOptions& rules = load_.rules;
     const Time first = first_read_.value_or(Time{});
     const bool is_complete = ledger_->is_complete();
     if (is_complete && rules.at_least_once) return first + seconds(1);

@@ -64,7 +64,7 @@ class RequestLedger {
 struct EffectLoad {
   std::vector<KindWeight> kinds;
   std::int64_t max_retries = 0;
-  EffectRules rules;
+  ExactlyOnceOptions rules;
   Duration first_read_timeout{};  // requests begin after that, even if no read has succeeded
   Duration settle{};              // how long the system may take to serve a request after healing
   bool is_scripted = false;       // the final phase then only reads

@@ -540,7 +540,7 @@ bool should_repeat_first_read(const Event& completion) {
   const std::string error = completion.error.value_or("");
   const auto unavailable = static_cast<std::int64_t>(ErrorCode::temporarily_unavailable);
   const int status = http_status_in(error);
-  return transport_failure_of(error) || error_word(error) == error_name(unavailable) ||
+  return transport_failure_of(error) || error_prefix(error) == error_name(unavailable) ||
          status == 408 || status == 429 || (status >= 500 && status != 501);
 }
 

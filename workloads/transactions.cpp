@@ -57,8 +57,8 @@ TransactionLoadOptions read_load_options(const Options& given, const char* write
   load.write = write;
   load.keys = options.integer("keys");
   load.longest = options.integer("max_length");
-  load.shortest = options.integer("min_length", options.key("min_length").fallback.as_integer(), 1,
-                                  load.longest);
+  load.shortest = options.integer(
+      "min_length", options.key("min_length").default_value.as_integer(), 1, load.longest);
   load.writes_per_key = options.integer("writes_per_key");
   const std::string distribution = options.text("distribution");
   if (distribution != "exponential" && distribution != "uniform") {
@@ -266,7 +266,7 @@ Completion TransactionCodec::reply(const Invocation& invocation, const Value& bo
   const Value* transaction = body.find("txn");
   const bool is_answer = transaction != nullptr && transaction->is_list() &&
                          invocation.value.is_list() &&
-                         why_not_answered(invocation.value, *transaction).empty();
+                         response_mismatch(invocation.value, *transaction).empty();
   if (!is_answer) return wrong_shape("txn_ok with the transaction filled in", body);
   return {Outcome::ok, *transaction, std::nullopt};
 }
@@ -275,8 +275,8 @@ bool TransactionCodec::is_idempotent(const Invocation& invocation) const {
   return invocation.value.is_list() &&
          std::all_of(invocation.value.as_list().begin(), invocation.value.as_list().end(),
                      [](const Value& text) {
-                       const auto access = access_text_from(text);
-                       return access && access->kind == AccessText::Kind::read;
+                       const auto access = parse_access(text);
+                       return access && access->kind == ParsedAccess::Kind::read;
                      });
 }
 

@@ -49,7 +49,7 @@ constexpr std::uint64_t runs_per_variant = 8, max_extra_runs = 24;
 
 // A process that is gone does not say who ended it: want of memory does that as well. One that
 // gives two answers to the same inputs was seen to do so.
-bool ended_unseen(const SeedLook& look) {
+bool ended_unseen(const SeedResult& look) {
   return look.failure == node_ended && !look.ends.causes.contains(EndCause::differing_answers);
 }
 
@@ -58,15 +58,15 @@ bool is_about_processes(const std::string& finding) {
 }
 
 // Forks are the reason, whatever else a run shows.
-const char* finding_with(const NodeEnds& ends, const char* finding) {
+const char* finding_with(const UnexpectedExits& ends, const char* finding) {
   return ends.causes.contains(EndCause::endless_forks) ? forks_endlessly : finding;
 }
 
-bool is_always_declined(const Answers& answers) {
+bool is_always_declined(const RequestCounts& answers) {
   return answers.answered >= enough_declined && answers.done == 0;
 }
 
-void add_answers(const SeedLook& look, std::map<std::string, Answers>& totals) {
+void add_answers(const SeedResult& look, std::map<std::string, RequestCounts>& totals) {
   for (const auto& [kind, answers] : look.answers) {
     totals[kind].asked += answers.asked;
     totals[kind].answered += answers.answered;
@@ -97,11 +97,11 @@ struct ScenarioRuns {
 
 class OneItem {
  public:
-  OneItem(const LabItem& item, const ReadyItem& ready, const ItemGrading& judging)
-      : item_(item), ready_(ready), grading_(judging), grade_(waiting_item(item)) {}
+  OneItem(const LabItem& item, const ItemRunners& ready, const ItemGrading& judging)
+      : item_(item), ready_(ready), grading_(judging), grade_(pending_item_grade(item)) {}
 
   ItemGrade judge(const std::vector<std::uint64_t>& seeds) {
-    grade_.asked = seeds.size();
+    grade_.planned_seeds = seeds.size();
     for (const std::uint64_t seed : seeds) {
       if (const std::string name = scenario_of(seed); !name.empty()) scenarios_[name];
     }
@@ -115,11 +115,13 @@ class OneItem {
   bool is_lost_by_totals() const { return is_lost_by_totals_ && grade_.finding != forks_endlessly; }
 
  private:
-  bool is_slow(std::uint64_t seed) const { return item_.slow_turns.contains(item_.turn(seed)); }
+  bool is_slow(std::uint64_t seed) const {
+    return item_.slow_plans.contains(item_.plan_index(seed));
+  }
   void repeat_with(std::uint64_t seed) {
     grade_.repeat_with = fmt::format("--item {} --seed {}", item_.id, seed);
   }
-  bool is_waiting() const { return grade_.standing == ItemStanding::waiting; }
+  bool is_waiting() const { return grade_.status == ItemStatus::waiting; }
   bool is_open() const { return is_waiting() && !is_out_of_time_; }
 
   void run_seeds(const std::vector<std::uint64_t>& seeds) {
@@ -128,7 +130,7 @@ class OneItem {
         !traits_.is_simulated || grading_.threads < 2 ? 1 : max_runs_at_once;
     for (std::size_t from = 0; from < seeds.size() && is_open(); from += at_once) {
       const std::size_t count = std::min(at_once, seeds.size() - from);
-      std::vector<std::optional<SeedLook>> looks(count);
+      std::vector<std::optional<SeedResult>> looks(count);
       parallel_for(count, at_once == 1 ? 1 : grading_.threads, [&](std::size_t i) {
         const bool is_first =
             is_start && from + i == 0;  // who is slow enough is graded all the same
@@ -138,7 +140,7 @@ class OneItem {
         looks[i] = look(seeds[from + i]);
         looks[i]->messages += messages() - before;
       });
-      for (const std::optional<SeedLook>& look : looks) {
+      for (const std::optional<SeedResult>& look : looks) {
         if (!look) is_out_of_time_ = true;
         if (look && is_waiting()) take(*look);
       }
@@ -147,7 +149,7 @@ class OneItem {
 
   // Empty for a schedule that has neither a name nor a script that waits.
   std::string scenario_of(std::uint64_t seed) const {
-    const std::size_t turn = item_.turn(seed);
+    const std::size_t turn = item_.plan_index(seed);
     std::string name = turn < item_.schedule_names.size() ? item_.schedule_names[turn] : "";
     if (!name.empty() || !has_waits(item_.plan_at(turn))) return name;
     return fmt::format("{} #{}", item_.id, turn + 1);
@@ -158,7 +160,7 @@ class OneItem {
                       const std::vector<std::uint64_t>& used) {
     if (scenario.conclusive > 0) return;
     for (std::size_t variant = 0; variant < item_.variants; ++variant) {
-      const bool is_of_slow = variant + item_.slow_turns.size() >= item_.variants;
+      const bool is_of_slow = variant + item_.slow_plans.size() >= item_.variants;
       if (is_of_slow && scenario.conclusive > 0) return;
       std::vector<std::uint64_t> seeds(traits_.is_simulated ? runs_per_variant : 1);
       std::iota(seeds.begin(), seeds.end(), first_variant_seed + variant * seeds_per_variant);
@@ -174,17 +176,17 @@ class OneItem {
 
   Trial trial_of(const RunRequest& request) const {
     const bool is_limited = grading_.make_run_limit && traits_.is_simulated;
-    return ready_.of(request.seed)
+    return ready_.for_seed(request.seed)
         .run(request, is_limited ? Cancellation(grading_.make_run_limit()) : Cancellation());
   }
   JudgedRun run(std::uint64_t seed) const { return trial_of({seed}).run; }
 
-  SeedLook look(std::uint64_t seed) const {
+  SeedResult look(std::uint64_t seed) const {
     std::map<std::string, std::set<std::string>> logged;
     for (const std::string& event : item_.logs) logged[event];
     RunRequest request{seed};
     std::string unmet_wait;
-    if (!logged.empty() || has_waits(item_.plan_at(item_.turn(seed)))) {
+    if (!logged.empty() || has_waits(item_.plan_at(item_.plan_index(seed)))) {
       request.on_trace = [&](const TraceEvent& event) {
         if (event.node.empty() && event.event == unmet_wait_event) {
           unmet_wait = event.fields.string_or("what", "");
@@ -195,10 +197,10 @@ class OneItem {
     }
     if (grading_.disk_bytes) grading_.disk_bytes();  // of runs before
     const Trial trial = trial_of(request);
-    SeedLook look = look_at(trial.run, item_);
+    SeedResult look = seed_result_of(trial.run, item_);
     if (grading_.disk_bytes) look.disk_bytes = grading_.disk_bytes();
     if (!traits_.is_simulated) {
-      look.disk_bytes = fullest_disk_in(trial.folder, trial.run.record);
+      look.disk_bytes = max_disk_usage_in(trial.folder, trial.run.record);
       if (trial.run.record.messages) look.messages = trial.run.record.messages->nodes;
     }
     look.logged = std::move(logged);
@@ -211,9 +213,9 @@ class OneItem {
     return look;
   }
 
-  void take(const SeedLook& look) {
+  void take(const SeedResult& look) {
     if (!look.ends.refusal.empty()) {
-      grade_.standing = ItemStanding::unjudged;
+      grade_.status = ItemStatus::ungraded;
       grade_.reason = not_judged;
       grade_.for_staff.push_back(look.ends.refusal);
       repeat_with(look.seed);
@@ -234,7 +236,7 @@ class OneItem {
       logged_[event].insert(nodes.begin(), nodes.end());
     if (!is_retrying_) add_answers(look, answers_of_given_seeds_);
     if (grade_.seeds == enough_ended_runs && ended_ == grade_.seeds && !check_ends()) {
-      is_lost_by_totals_ = grade_.standing == ItemStanding::lost;
+      is_lost_by_totals_ = grade_.status == ItemStatus::lost;
       return;
     }
     if (is_slow(look.seed)) return;
@@ -243,7 +245,7 @@ class OneItem {
     add_answers(look, answers_);
     first_seed_ = first_seed_.value_or(look.seed);
     // Variants may be the only runs that count, and the first ones need not suit the program.
-    if (is_retrying_ && !item_.slow_turns.empty()) return;
+    if (is_retrying_ && !item_.slow_plans.empty()) return;
     const auto is_hopeless = [this](const auto& kind) {
       const bool is_silent = counted_runs_ >= enough_silent_runs &&
                              kind.second.asked >= enough_requests && kind.second.answered == 0;
@@ -253,7 +255,7 @@ class OneItem {
                          (std::ranges::any_of(answers_, is_hopeless) && !check_answers());
   }
 
-  void note_scenario(const SeedLook& look) {
+  void note_scenario(const SeedResult& look) {
     const auto found = scenarios_.find(scenario_of(look.seed));
     if (found == scenarios_.end()) return;
     ScenarioRuns& scenario = found->second;
@@ -273,7 +275,7 @@ class OneItem {
                                                             : scenario.unmet_wait;
       grade_.for_staff.push_back(fmt::format("scenario `{}` never occurred in {}: {}", name,
                                              counted(scenario.runs, "run"), why));
-      grade_.standing = ItemStanding::unjudged;
+      grade_.status = ItemStatus::ungraded;
       grade_.reason = fmt::format(
           "not graded, so it has no points yet: no run failed, but the scenario `{}` never "
           "occurred, and the course staff will decide",
@@ -284,12 +286,12 @@ class OneItem {
   }
 
   // The same seed once more, told in full.
-  void confirm(const SeedLook& first) {
+  void confirm(const SeedResult& first) {
     const JudgedRun again = run(first.seed);
-    const SeedLook second = look_at(again, item_);
+    const SeedResult second = seed_result_of(again, item_);
     if (second.failure == too_slow && !grading_.is_cpu_limit_stated && !second.ends.any &&
         again.record.interrupted.starts_with(cpu_limit_reached)) {
-      grade_.standing = ItemStanding::unjudged;
+      grade_.status = ItemStatus::ungraded;
       grade_.reason =
           "not graded, so it has no points yet: a run needed too much CPU time, and the course "
           "staff will decide";
@@ -297,7 +299,7 @@ class OneItem {
       repeat_with(first.seed);
     } else if (!second.failure.empty()) {
       lose_by(again, second);
-    } else if (first.may_be_machine || ended_unseen(first) || second.may_be_machine ||
+    } else if (first.may_be_host_load || ended_unseen(first) || second.may_be_host_load ||
                !second.ends.refusal.empty()) {
       const bool tells_end = first.failure == node_ended && !first.ends.first.empty();
       grade_.for_staff.push_back(
@@ -314,12 +316,12 @@ class OneItem {
     }
   }
 
-  void confirm_outside(const SeedLook& first) {
+  void confirm_outside(const SeedResult& first) {
     const int repeats = traits_.is_deterministic ? 1 : live_repeats;
     int missing = traits_.is_deterministic ? 1 : live_failures;
     for (int left = repeats; left >= missing; --left) {
       const JudgedRun again = run(first.seed);
-      const SeedLook next = look_at(again, item_);
+      const SeedResult next = seed_result_of(again, item_);
       if (!next.failure.empty() && --missing == 0) return lose_by(again, next);
     }
     grade_.for_staff.push_back(
@@ -327,10 +329,10 @@ class OneItem {
                     first.failure));
   }
 
-  void lose_by(const JudgedRun& failed, const SeedLook& look) {
+  void lose_by(const JudgedRun& failed, const SeedResult& look) {
     std::string headline;
-    std::string story = item_.told_of(look.seed) + story_of_failure(failed, headline);
-    for (const std::string& late : late_messages(ready_.of(look.seed), failed)) {
+    std::string story = item_.describe_schedule(look.seed) + explain_item_failure(failed, headline);
+    for (const std::string& late : late_messages(ready_.for_seed(look.seed), failed)) {
       story += "\n" + wrapped(late, "");
     }
     story += last_output_of(failed.record, story);
@@ -345,7 +347,7 @@ class OneItem {
   // False unless a node ended for lack of a module.
   bool leave_for_module(std::uint64_t seed, const std::string& story) {
     if (!lacks_module(story)) return false;
-    grade_.standing = ItemStanding::unjudged;
+    grade_.status = ItemStatus::ungraded;
     grade_.reason =
         "not graded, so it has no points yet: the program needs a module that the grading host "
         "does not have, and the course staff will decide";
@@ -356,13 +358,13 @@ class OneItem {
   }
 
   // The class report groups by finding.
-  void add_kind_of_end(const NodeEnds& ends) {
+  void add_kind_of_end(const UnexpectedExits& ends) {
     if (grade_.finding == node_ended && !ends.kind.empty()) grade_.finding += ": " + ends.kind;
   }
 
   void lose(const std::string& finding, const std::string& headline, std::uint64_t seed,
             std::string story) {
-    grade_.standing = ItemStanding::lost;
+    grade_.status = ItemStatus::lost;
     grade_.finding = finding;
     const std::string before = grade_.seeds == 0 ? ""
                                                  : fmt::format(", after {} without a failure",
@@ -381,14 +383,14 @@ class OneItem {
   bool check_ends() {
     if (ended_ * 2 <= grade_.seeds) return true;
     const JudgedRun first = run(*first_end_);
-    const NodeEnds ends = look_at(first, item_).ends;
+    const UnexpectedExits ends = seed_result_of(first, item_).ends;
     if (ends.first.empty()) {
       grade_.for_staff.push_back(fmt::format(
           "seed {}: a node exited unexpectedly, but not when the seed was run again", *first_end_));
       return true;
     }
     std::string ignored;
-    std::string story = story_of_failure(first, ignored);
+    std::string story = explain_item_failure(first, ignored);
     if (leave_for_module(*first_end_, story)) return false;
     lose(finding_with(ends, node_ended), "", *first_end_, std::move(story));
     add_kind_of_end(ends);
@@ -399,9 +401,9 @@ class OneItem {
   }
 
   // Runs that were added for a scenario never pull the share of the given seeds down.
-  bool reaches(const std::string& kind, std::uint64_t Answers::*part, int percent) const {
+  bool reaches(const std::string& kind, std::uint64_t RequestCounts::*part, int percent) const {
     const auto given = answers_of_given_seeds_.find(kind);
-    const Answers& all = answers_.at(kind);
+    const RequestCounts& all = answers_.at(kind);
     return reaches_percent(all.*part, all.asked, percent) ||
            (given != answers_of_given_seeds_.end() &&
             reaches_percent(given->second.*part, given->second.asked, percent));
@@ -410,17 +412,17 @@ class OneItem {
   // False when the item was lost for it.
   bool check_answers() {
     for (const auto& [kind, answers] : answers_) {
-      const bool is_enough = reaches(kind, &Answers::answered, item_.answered);
+      const bool is_enough = reaches(kind, &RequestCounts::answered, item_.answered);
       const bool is_declined = is_always_declined(answers);
       if (!is_declined && (is_enough || answers.asked < enough_requests)) continue;
       const std::uint64_t seed = first_seed_.value_or(1);
       const JudgedRun first = run(seed);
       std::string ignored;
-      const NodeEnds ends = look_at(first, item_).ends;
+      const UnexpectedExits ends = seed_result_of(first, item_).ends;
       // "No anomalies found" would contradict the lost points.
       const bool is_valid = first.judgement.validity == Validity::valid;
       lose(finding_with(ends, is_declined ? declines_everything : too_few_answers), "", seed,
-           is_valid ? "" : story_of_failure(first, ignored));
+           is_valid ? "" : explain_item_failure(first, ignored));
       const std::string seeds = counted(counted_runs_, "seed");
       grade_.reason =
           is_declined
@@ -463,7 +465,7 @@ class OneItem {
     return false;
   }
 
-  bool check_disk(const SeedLook& look) {
+  bool check_disk(const SeedResult& look) {
     const std::uint64_t kb = look.disk_bytes / 1'000;
     if (item_.disk_kb == 0 || kb <= static_cast<std::uint64_t>(item_.disk_kb)) return true;
     lose("too much on the disk",
@@ -475,7 +477,7 @@ class OneItem {
   bool check_successes() {
     const auto few = std::ranges::find_if(answers_, [this](const auto& kind) {
       return kind.second.asked >= enough_requests &&
-             !reaches(kind.first, &Answers::done, item_.succeeded);
+             !reaches(kind.first, &RequestCounts::done, item_.succeeded);
     });
     if (few == answers_.end()) return true;
     lose("too few succeed", "", first_seed_.value_or(1), "");
@@ -509,7 +511,7 @@ class OneItem {
   void decide(std::size_t asked_for) {
     if (grade_.seeds > 0 && (!check_ends() || !check_answers() || !check_successes() ||
                              !check_logs() || !check_messages())) {
-      is_lost_by_totals_ = grade_.standing == ItemStanding::lost;
+      is_lost_by_totals_ = grade_.status == ItemStatus::lost;
       if (is_lost_by_totals_ && is_out_of_time_) leave_shortfall_open();
       return;
     }
@@ -517,7 +519,7 @@ class OneItem {
     const std::uint64_t telling = telling_seeds();
     if (telling == 0 || telling * min_checked < asked_for) return leave_open(telling);
     if (!has_all_scenarios) return;
-    grade_.standing = ItemStanding::earned;
+    grade_.status = ItemStatus::earned;
     grade_.reason = fmt::format("no failure in {}: the failure rate is below {:.2g} %{}",
                                 counted(telling, "seed"), failure_rate(0, telling).high * 100,
                                 item_.guarantee == Guarantee::efficient ? figures_ : "");
@@ -542,13 +544,13 @@ class OneItem {
   }
 
   void leave_open(std::uint64_t telling) {
-    grade_.standing = ItemStanding::unjudged;
+    grade_.status = ItemStatus::ungraded;
     grade_.reason = not_judged;
     if (grade_.repeat_with.empty() && first_unknown_ && !is_out_of_time_)
       repeat_with(*first_unknown_);
     if (is_out_of_time_) {
       grade_.for_staff.push_back(
-          fmt::format("time ran out after {} of {} seeds", grade_.seeds, grade_.asked));
+          fmt::format("time ran out after {} of {} seeds", grade_.seeds, grade_.planned_seeds));
     } else if (grade_.seeds == 0) {
       grade_.for_staff.emplace_back("no run could be checked");
     } else {
@@ -559,13 +561,13 @@ class OneItem {
   }
 
   const LabItem& item_;
-  const ReadyItem& ready_;
+  const ItemRunners& ready_;
   const ItemGrading& grading_;
-  const BackendTraits traits_ = ready_.of(0).traits();
+  const BackendTraits traits_ = ready_.for_seed(0).traits();
   ItemGrade grade_;
-  std::uint64_t counted_runs_ = 0;          // without a failure, and with the handout's latency
-  std::map<std::string, Answers> answers_;  // in these
-  std::map<std::string, Answers> answers_of_given_seeds_;
+  std::uint64_t counted_runs_ = 0;  // without a failure, and with the handout's latency
+  std::map<std::string, RequestCounts> answers_;  // in these
+  std::map<std::string, RequestCounts> answers_of_given_seeds_;
   std::map<std::string, std::set<std::string>> logged_;  // by event: the nodes
   std::string untried_rule_;                             // empty: some run has tried all rules
   std::map<std::string, ScenarioRuns> scenarios_;        // by name
@@ -582,19 +584,19 @@ class OneItem {
 
 }  // namespace
 
-ItemGrade waiting_item(const LabItem& item) {
+ItemGrade pending_item_grade(const LabItem& item) {
   ItemGrade grade;
   grade.id = item.id;
   grade.title = item.title;
   grade.guarantee = to_string(item.guarantee);
   grade.visibility = item.visibility;
-  grade.most = item.points;
+  grade.max_points = item.points;
   grade.hint = item.hint;
   grade.reason = "not graded yet";
   return grade;
 }
 
-ItemGrade check_item(const LabItem& item, const ReadyItem& ready,
+ItemGrade check_item(const LabItem& item, const ItemRunners& ready,
                      const std::vector<std::uint64_t>& seeds, const ItemGrading& judging) {
   OneItem given(item, ready, judging);
   ItemGrade grade = given.judge(seeds);

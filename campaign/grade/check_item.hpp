@@ -54,17 +54,19 @@ struct ItemGrading {
 };
 
 // One runner for each of an item's plans, with the submission as its target. A seed selects one.
-struct ReadyItem {
-  std::vector<std::shared_ptr<Runner>> turns;
+struct ItemRunners {
+  std::vector<std::shared_ptr<Runner>> runners;
   std::size_t variants = 0;  // how many of the last runners are variants
 
-  Runner& of(std::uint64_t seed) const { return *turns[turn_of(seed, turns.size(), variants)]; }
+  Runner& for_seed(std::uint64_t seed) const {
+    return *runners[plan_index_for_seed(seed, runners.size(), variants)];
+  }
 };
 
 // Returns the initial grade of an item, before it has been run.
-ItemGrade waiting_item(const LabItem& item);
+ItemGrade pending_item_grade(const LabItem& item);
 // Runs the item with these seeds and returns its grade.
-ItemGrade check_item(const LabItem& item, const ReadyItem& ready,
+ItemGrade check_item(const LabItem& item, const ItemRunners& ready,
                      const std::vector<std::uint64_t>& seeds, const ItemGrading& judging);
 
 }  // namespace faultrig

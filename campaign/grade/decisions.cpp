@@ -29,20 +29,20 @@ void apply_decision(const StaffDecision& decision, ItemGrade& item) {
   item.for_staff.clear();
   if (item.is_graded() && item.points() != decision.points) {
     item.for_staff.push_back(fmt::format("the decision replaces {} of {} points: {}", item.points(),
-                                         item.most, item.reason));
+                                         item.max_points, item.reason));
   }
-  if (item.standing != ItemStanding::lost || decision.points == item.most) {
+  if (item.status != ItemStatus::lost || decision.points == item.max_points) {
     for (std::string* text :
          {&item.finding, &item.mistake, &item.story, &item.hint, &item.repeat_with}) {
       text->clear();
     }
   }
-  item.standing = decision.points == item.most ? ItemStanding::earned : ItemStanding::lost;
-  item.decided = decision.points;
+  item.status = decision.points == item.max_points ? ItemStatus::earned : ItemStatus::lost;
+  item.override_points = decision.points;
   item.reason =
       "decided by the course staff" + (decision.reason.empty() ? "" : ": " + decision.reason);
-  item.asked = item.seeds;  // no seeds are missing from a decision
-  item.basis.clear();       // so that it is not kept when the decision is withdrawn
+  item.planned_seeds = item.seeds;  // no seeds are missing from a decision
+  item.basis.clear();               // so that it is not kept when the decision is withdrawn
 }
 
 }  // namespace
@@ -81,7 +81,7 @@ void apply_decisions(const std::vector<StaffDecision>& decisions, Grade& grade) 
   }
   // It would still tell the student that the work was not graded.
   if (std::ranges::all_of(grade.items,
-                          [](const ItemGrade& item) { return item.decided.has_value(); })) {
+                          [](const ItemGrade& item) { return item.override_points.has_value(); })) {
     grade.refusal.clear();
   }
 }

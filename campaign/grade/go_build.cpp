@@ -89,7 +89,7 @@ fs::path cached_toolbox(const fs::path& goroot, const std::string& version,
                         const fs::path& scratch) {
   std::uint64_t digest = digest_of(goroot.string() + version + toolbox_script);
   for (const char* tool : {"go-threads/faultrig/simulate", "mit/faultrig/mit/assemble"}) {
-    digest = digest_of(std::to_string(digest_of_work(share_folder() / "kits" / tool)), digest);
+    digest = digest_of(std::to_string(submission_digest(share_folder() / "kits" / tool)), digest);
   }
   const fs::path place = fs::absolute(cache_folder()) / "go" / fmt::format("{:016x}", digest);
   if (fs::exists(place)) return place;

@@ -35,10 +35,10 @@ struct Submission {
   std::chrono::nanoseconds started{};
   int workers_for_item = 0;  // that ended while the same item was graded
   bool is_late = false;
-  GroupFolder group;  // where there are any
+  CgroupFolder group;  // where there are any
 };
 
-Grade blank_grade(const Lab& lab, const ClassWork& work, const ClassOptions& options) {
+Grade blank_grade(const Lab& lab, const StudentSubmission& work, const ClassOptions& options) {
   const std::vector<std::string>& items = work.items.empty() ? options.items : work.items;
   Grade grade;
   grade.lab = lab.name;
@@ -47,17 +47,17 @@ Grade blank_grade(const Lab& lab, const ClassWork& work, const ClassOptions& opt
   for (const std::string& id : items) find_item(lab, id);  // throws for an unknown one
   for (const LabItem& item : lab.items) {
     if (items.empty() || strings::is_among(item.id, items))
-      grade.items.push_back(waiting_item(item));
+      grade.items.push_back(pending_item_grade(item));
   }
   return grade;
 }
 
 class ClassRun {
  public:
-  ClassRun(const Lab& lab, const std::vector<ClassWork>& works, const ClassOptions& options,
+  ClassRun(const Lab& lab, const std::vector<StudentSubmission>& works, const ClassOptions& options,
            const std::function<void(std::size_t, const Grade&)>& told)
       : lab_(lab), works_(works), options_(options), told_(told) {
-    for (const ClassWork& work : works) {
+    for (const StudentSubmission& work : works) {
       Submission judged;
       judged.grade = blank_grade(lab, work, options);
       if (options.earlier) keep_earlier(judged.grade, work);
@@ -86,11 +86,11 @@ class ClassRun {
   }
 
  private:
-  void keep_earlier(Grade& grade, const ClassWork& work) const {
-    note_basis(grade, lab_, digest_of_work(work.work));
+  void keep_earlier(Grade& grade, const StudentSubmission& work) const {
+    set_grade_cache_keys(grade, lab_, submission_digest(work.work));
     if (const std::optional<Grade> before = options_.earlier(work.name))
-      keep_graded(grade, *before);
-    name_mistakes(lab_, grade);  // in the words of today
+      reuse_cached_grades(grade, *before);
+    diagnose_mistakes(lab_, grade);  // in the words of today
   }
 
   // From there on.
@@ -122,7 +122,7 @@ class ClassRun {
     const Submission& judged = submissions_[number];
     const auto spent =
         std::chrono::duration_cast<std::chrono::milliseconds>(machine_time() - judged.started);
-    WorkerOrder order;
+    GradingJob order;
     order.work = fs::absolute(works_[number].work).string();
     order.file = judged.file.string();
     order.time = std::max(options_.time - spent / slowdown(), std::chrono::milliseconds(1));
@@ -144,7 +144,7 @@ class ClassRun {
     if (!judged.text.empty()) judged.workers_for_item = 0;
     judged.text = std::move(text);
     judged.grade = std::move(grade);
-    name_mistakes(lab_, judged.grade);
+    diagnose_mistakes(lab_, judged.grade);
     if (!judged.grade.is_complete) told_(number, judged.grade);  // else when its worker has ended
   }
 
@@ -158,9 +158,10 @@ class ClassRun {
       const bool is_machine = ended.exit_code == static_cast<int>(ExitCode::environment);
       const bool goes_on = !judged.is_late && !is_machine && !give_up_item(judged, why);
       if (goes_on) return start(ended.number);
-      const GivenUp late = lab_.tests ? GivenUp::late_tests : GivenUp::late;
-      give_up_rest(judged.grade, judged.is_late ? "the time limit was reached" : why,
-                   judged.is_late ? late : GivenUp::worker_ended);
+      const GradingAbortCause late =
+          lab_.tests ? GradingAbortCause::late_tests : GradingAbortCause::late;
+      abandon_remaining_items(judged.grade, judged.is_late ? "the time limit was reached" : why,
+                              judged.is_late ? late : GradingAbortCause::worker_ended);
     }
     add_commands(judged.grade);
     told_(ended.number, judged.grade);
@@ -183,12 +184,12 @@ class ClassRun {
   bool give_up_item(Submission& judged, const std::string& why) {
     const auto item =
         std::find_if(judged.grade.items.begin(), judged.grade.items.end(),
-                     [](const ItemGrade& one) { return one.standing == ItemStanding::waiting; });
+                     [](const ItemGrade& one) { return one.status == ItemStatus::waiting; });
     if (item == judged.grade.items.end()) return true;
     item->for_staff.push_back("the grading process ended: " + why);
     if (++judged.workers_for_item == max_workers_per_item) {
       judged.workers_for_item = 0;
-      item->standing = ItemStanding::lost;
+      item->status = ItemStatus::lost;
       item->finding = "floods the grader";
       item->reason =
           "the grader died twice while running your program, which sends or prints far too much";
@@ -196,7 +197,7 @@ class ClassRun {
     judged.text = grade_json(judged.grade);
     write_file(judged.file, judged.text);
     return std::none_of(judged.grade.items.begin(), judged.grade.items.end(),
-                        [](const auto& one) { return one.standing == ItemStanding::waiting; });
+                        [](const auto& one) { return one.status == ItemStatus::waiting; });
   }
 
   void end_what_is_late() {
@@ -206,12 +207,12 @@ class ClassRun {
           machine_time() < judged.started + options_.time * slowdown() + beyond_its_time)
         continue;
       judged.is_late = true;
-      processes_.ask_to_end(number);
+      processes_.terminate(number);
     }
   }
 
   const Lab& lab_;
-  const std::vector<ClassWork>& works_;
+  const std::vector<StudentSubmission>& works_;
   const ClassOptions& options_;
   const std::function<void(std::size_t, const Grade&)>& told_;
   std::vector<Submission> submissions_;
@@ -272,17 +273,17 @@ bool is_supported(const LabMistake& mistake, const ItemGrade& item, const Grade&
   };
   if (item.guarantee == to_string(Guarantee::works)) return is_named(item);  // it has no faults
   return is_named(item) && std::ranges::none_of(grade.items, [&](const ItemGrade& other) {
-           return !is_named(other) && other.standing == ItemStanding::lost &&
+           return !is_named(other) && other.status == ItemStatus::lost &&
                   strings::contains(other.finding, mistake.finding);
          });
 }
 
 void name_mistake(const Lab& lab, const Grade& grade, ItemGrade& item) {
-  if (item.standing != ItemStanding::lost || item.finding.empty()) return;
+  if (item.status != ItemStatus::lost || item.finding.empty()) return;
   item.mistake.clear();
   for (const LabMistake& mistake : lab.mistakes) {
     if (!is_supported(mistake, item, grade)) continue;
-    item.mistake = mistake.says;
+    item.mistake = mistake.explanation;
     // The item's hint guesses at the cause without knowing the finding.
     const auto own = std::ranges::find(lab.items, item.id, &LabItem::id);
     if (own != lab.items.end() && item.hint == own->hint) item.hint.clear();
@@ -295,8 +296,8 @@ void name_mistake(const Lab& lab, const Grade& grade, ItemGrade& item) {
 
 }  // namespace
 
-std::vector<ClassWork> name_work(const std::vector<std::string>& paths) {
-  std::vector<ClassWork> works;
+std::vector<StudentSubmission> name_submissions(const std::vector<std::string>& paths) {
+  std::vector<StudentSubmission> works;
   // Each has a folder beside the reports on the class.
   std::set<std::string> taken = {"index.html", "grades.csv", "junit.xml", "mistakes.csv"};
   for (const std::string& path : paths) {
@@ -313,37 +314,37 @@ std::vector<ClassWork> name_work(const std::vector<std::string>& paths) {
   return works;
 }
 
-ClassGrades grade_class(const Lab& lab, const std::vector<ClassWork>& works,
+ClassGrades grade_class(const Lab& lab, const std::vector<StudentSubmission>& works,
                         const ClassOptions& options,
                         const std::function<void(std::size_t, const Grade&)>& told) {
   return ClassRun(lab, works, options, told).run();
 }
 
-void give_up_rest(Grade& grade, const std::string& why, GivenUp how) {
+void abandon_remaining_items(Grade& grade, const std::string& why, GradingAbortCause how) {
   const auto has = [&grade](const char* finding) {
     return std::any_of(grade.items.begin(), grade.items.end(), [&](const ItemGrade& item) {
-      return item.standing == ItemStanding::lost && item.finding == finding;
+      return item.status == ItemStatus::lost && item.finding == finding;
     });
   };
   const bool forks = has(forks_endlessly), is_slow = forks || has(too_slow);
   for (ItemGrade& item : grade.items) {
-    if (item.standing != ItemStanding::waiting) continue;
+    if (item.status != ItemStatus::waiting) continue;
     item.for_staff.push_back(why);
-    if (how == GivenUp::late_tests || (how == GivenUp::late && is_slow)) {
-      item.standing = ItemStanding::lost;
-      item.reason = how == GivenUp::late_tests ? "your tests take too much time"
-                    : forks                    ? forked_before
-                                               : too_slow_before;
+    if (how == GradingAbortCause::late_tests || (how == GradingAbortCause::late && is_slow)) {
+      item.status = ItemStatus::lost;
+      item.reason = how == GradingAbortCause::late_tests ? "your tests take too much time"
+                    : forks                              ? forked_before
+                                                         : too_slow_before;
       item.hint.clear();
     } else {
-      item.standing = ItemStanding::unjudged;
+      item.status = ItemStatus::ungraded;
       item.reason = not_judged;
     }
   }
   grade.is_complete = true;
 }
 
-void name_mistakes(const Lab& lab, Grade& grade) {
+void diagnose_mistakes(const Lab& lab, Grade& grade) {
   for (ItemGrade& item : grade.items) name_mistake(lab, grade, item);
 }
 

@@ -18,7 +18,7 @@
 namespace faultrig {
 
 // One student's submission.
-struct ClassWork {
+struct StudentSubmission {
   std::string name;                     // unique within the class
   std::filesystem::path work;           // its folder, or its only file
   std::vector<std::string> items = {};  // the ids of the items to grade; empty: ClassOptions::items
@@ -26,10 +26,10 @@ struct ClassWork {
 
 // Returns a submission for each path, named after the path's last components. Throws UsageError if
 // a path does not exist.
-std::vector<ClassWork> name_work(const std::vector<std::string>& paths);
+std::vector<StudentSubmission> name_submissions(const std::vector<std::string>& paths);
 
 // The folder of a cgroup, which is removed when the last copy of the pointer is destroyed.
-using GroupFolder = std::shared_ptr<const std::filesystem::path>;
+using CgroupFolder = std::shared_ptr<const std::filesystem::path>;
 
 struct ClassOptions {
   std::vector<std::string> items;    // ids; empty: all
@@ -41,9 +41,9 @@ struct ClassOptions {
   // Returns the cached grade of the named submission (kept_grades.hpp); may be empty.
   std::function<std::optional<Grade>(const std::string&)> earlier;
   // Creates the cgroup for one submission with that many parallel runs. May return nullptr.
-  std::function<GroupFolder(unsigned runs_at_once)> make_group;
-  // Returns the command line of a worker process that calls `grade_work` for this job.
-  std::function<std::vector<std::string>(const WorkerOrder&)> command_of_worker;
+  std::function<CgroupFolder(unsigned runs_at_once)> make_group;
+  // Returns the command line of a worker process that calls `grade_submission` for this job.
+  std::function<std::vector<std::string>(const GradingJob&)> command_of_worker;
 };
 
 struct ClassGrades {
@@ -52,21 +52,21 @@ struct ClassGrades {
 };
 // Grades all submissions. `told` is called with a submission's index and grade when the grade is
 // created and whenever it changes. In the last call it is complete, unless grading was interrupted.
-ClassGrades grade_class(const Lab& lab, const std::vector<ClassWork>& works,
+ClassGrades grade_class(const Lab& lab, const std::vector<StudentSubmission>& works,
                         const ClassOptions& options,
                         const std::function<void(std::size_t, const Grade&)>& told);
 
 // Why grading ended early: the worker died, or time ran out for a program or for students' tests.
-enum class GivenUp { worker_ended, late, late_tests };
+enum class GradingAbortCause { worker_ended, late, late_tests };
 // Completes a grade whose remaining items will not be run. They stay ungraded, with two exceptions
 // in which they are lost: time ran out for a program that is already known to be too slow, or for
 // students' tests, whose target is fast.
-void give_up_rest(Grade& grade, const std::string& why, GivenUp how);
+void abandon_remaining_items(Grade& grade, const std::string& why, GradingAbortCause how);
 
 // Fills in `mistake`, a plain explanation, for each lost item whose finding has a known cause. The
 // lab's own causes take precedence over the general ones, and replace the item's hint. A cause that
 // the lab ties to some items, such as a missing sync to those with power failures, is not named if
 // another item shows the same finding without their faults.
-void name_mistakes(const Lab& lab, Grade& grade);
+void diagnose_mistakes(const Lab& lab, Grade& grade);
 
 }  // namespace faultrig

@@ -46,7 +46,7 @@ std::string advice_on_kits(const Lab& lab) {
 
 class OneWork {
  public:
-  OneWork(const Lab& lab, const WorkerOrder& order)
+  OneWork(const Lab& lab, const GradingJob& order)
       : lab_(lab), order_(order), grade_(read_grade_json(read_file(order.file), order.file)) {}
 
   void judge() {
@@ -54,15 +54,15 @@ class OneWork {
     const fs::path folder = submission_folder(order_.file);
     fs::remove_all(folder);  // of a worker that has ended
     fs::create_directories(folder);
-    const HandedIn in = take_in(lab_, order_.work, folder, order_.control_group);
+    const BuiltSubmission in = build_submission(lab_, order_.work, folder, order_.control_group);
     if (grade_.for_staff.empty()) grade_.for_staff = in.for_staff;
-    if (!in.missing.empty()) return leave_ungraded(in.missing);
+    if (!in.missing_tool.empty()) return leave_ungraded(in.missing_tool);
     grade_.refusal = in.refusal;
-    if (!in.trouble.empty()) return leave_to_staff(in.trouble);
+    if (!in.staff_problem.empty()) return leave_to_staff(in.staff_problem);
     if (!in.refusal.empty()) return refuse(in.refusal);
     if (in.has_threads) threaded_.emplace(lab_, folder);
     for (std::size_t i = 0; i < grade_.items.size(); ++i) {
-      if (grade_.items[i].standing != ItemStanding::waiting) continue;
+      if (grade_.items[i].status != ItemStatus::waiting) continue;
       if (!judge(grade_.items[i], in.manifest, grade_.items.size() - i)) return;
       keep();
     }
@@ -75,11 +75,11 @@ class OneWork {
     if (file.empty()) return refuse(fmt::format("There is no {}.\n", lab_.tests->file));
     for (std::size_t i = 0; i < grade_.items.size(); ++i) {
       ItemGrade& grade = grade_.items[i];
-      if (grade.standing != ItemStanding::waiting) continue;
+      if (grade.status != ItemStatus::waiting) continue;
       const LabItem& item = find_item(lab_, grade.id);
       const std::string basis = grade.basis;
       try {
-        grade = grade_tests(item, ready_tests(lab_, item, file), lab_.seeds,
+        grade = grade_tests(item, make_student_test_runners(lab_, item, file), lab_.seeds,
                             grading_of(grade_.items.size() - i));
       } catch (const UsageError& error) {
         return refuse("Your tests cannot be run: " + without_folder(error.what(), file) + "\n");
@@ -106,7 +106,7 @@ class OneWork {
     const std::chrono::nanoseconds real = machine_time() - start_;
     if (!order_.counts_cpu_time || threaded_) return real;
     const std::chrono::milliseconds own(std::clock() / (CLOCKS_PER_SEC / 1000));
-    return charged_time(real, own + time_of_programs().worked, order_.jobs);
+    return charged_time(real, own + cpu_time_of_programs().worked, order_.jobs);
   }
 
   // An equal share of what is left of the time.
@@ -119,7 +119,7 @@ class OneWork {
     judging.is_cpu_limit_stated = !is_mit_lab();
     judging.is_over = [this, end] { return has_used(end); };
     judging.messages = messages_in_this_thread;
-    judging.disk_bytes = take_fullest_disk;
+    judging.disk_bytes = take_peak_disk_usage;
     const unsigned runs_at_once = std::min(order_.jobs, max_runs_at_once);
     const TimeLimits limits = limits_for_programs(runs_at_once);
     judging.make_run_limit = [limits, max_mb = lab_.sent_mb]() -> std::function<Stop()> {
@@ -145,8 +145,8 @@ class OneWork {
   void refuse(const std::string& why) {
     grade_.refusal = why;
     for (ItemGrade& item : grade_.items) {
-      if (item.standing != ItemStanding::waiting) continue;
-      item.standing = ItemStanding::lost;
+      if (item.status != ItemStatus::waiting) continue;
+      item.status = ItemStatus::lost;
       item.finding = "does not run";
       item.hint.clear();  // it is about another trouble
       item.reason = why.substr(0, why.find('\n'));
@@ -170,8 +170,8 @@ class OneWork {
 
   void leave_to_staff(const std::string& trouble) {
     for (ItemGrade& item : grade_.items) {
-      if (item.standing != ItemStanding::waiting) continue;
-      item.standing = ItemStanding::unjudged;
+      if (item.status != ItemStatus::waiting) continue;
+      item.status = ItemStatus::ungraded;
       item.reason = grade_.refusal.empty() ? not_judged : "not graded";
     }
     grade_.for_staff.push_back(trouble);
@@ -183,7 +183,7 @@ class OneWork {
     int slow = 0;
     for (const ItemGrade& above : grade_.items) {
       // One wrong case of the contract does not make the other items meaningless.
-      const bool is_unmet = above.standing == ItemStanding::lost &&
+      const bool is_unmet = above.status == ItemStatus::lost &&
                             !(is_mit_lab() && strings::contains(above.finding, "broken_contract"));
       if (strings::is_among(above.id, item.needs) && is_unmet) {
         return fmt::format("it counts only if `{}` passes, which it did not", above.title);
@@ -205,37 +205,38 @@ class OneWork {
   bool judge(ItemGrade& grade, const std::string& manifest, std::size_t items_left) {
     const LabItem& item = find_item(lab_, grade.id);
     if (const std::string why = lost_before(item); !why.empty()) {
-      grade.standing = ItemStanding::lost;
+      grade.status = ItemStatus::lost;
       grade.reason = why;
       return true;
     }
     const std::string basis = grade.basis;
     try {
-      const ReadyItem ready = threaded_ ? threaded_->ready(item) : ready_item(item, manifest);
+      const ItemRunners ready =
+          threaded_ ? threaded_->runners_for(item) : make_item_runners(item, manifest);
       ItemGrading grading = grading_of(items_left);
       grading.lab_seeds = usable_seeds(order_.lab_seeds);
       grade = check_item(item, ready, usable_seeds(lab_.seeds), grading);
       grade.basis = basis;
       // There the kit logs the events, so advice on logging would mislead.
       if (is_mit_lab() && grade.finding == "events are missing") grade.hint = item.hint;
-    } catch (const RunRefused& error) {
+    } catch (const HostCannotRun& error) {
       leave_to_staff(error.what());
       return false;
-    } catch (const NotStepped&) {
+    } catch (const NotSimulatableError&) {
       refuse("Your program cannot be run: " + advice_on_kits(lab_) + "\n");
       return false;
     } catch (const UsageError& error) {
       refuse("Your program cannot be run: " + error.message + "\n");
       return false;
     } catch (const EnvironmentError& error) {
-      const std::string refusal = refusal_of_machine(error.what());
+      const std::string refusal = sandbox_error_in(error.what());
       if (!refusal.empty()) {
         leave_to_staff(refusal);
       } else if (lacks_module(error.hint)) {
-        HandedIn in;
+        BuiltSubmission in;
         note_missing_module(error.hint, in);
         grade_.refusal = in.refusal;
-        leave_to_staff(in.trouble);
+        leave_to_staff(in.staff_problem);
       } else {
         refuse("Your program does not start: " + error.hint + "\n");
       }
@@ -252,14 +253,14 @@ class OneWork {
   }
 
   const Lab& lab_;
-  const WorkerOrder& order_;
+  const GradingJob& order_;
   Grade grade_;
-  std::optional<ThreadedWork> threaded_;  // empty: it is stepped
+  std::optional<ThreadedSubmission> threaded_;  // empty: it is stepped
   std::chrono::nanoseconds start_ = machine_time();
 };
 
 }  // namespace
 
-void grade_work(const Lab& lab, const WorkerOrder& order) { OneWork(lab, order).judge(); }
+void grade_submission(const Lab& lab, const GradingJob& order) { OneWork(lab, order).judge(); }
 
 }  // namespace faultrig

@@ -14,7 +14,7 @@
 namespace faultrig {
 
 // What one worker process is asked to grade, and within which limits.
-struct WorkerOrder {
+struct GradingJob {
   std::string work;  // the submission: a folder or a single file
   std::string file;  // the grade.json that the worker updates, in a folder of its own
   std::chrono::milliseconds time{};      // the time limit for all items together
@@ -30,6 +30,6 @@ inline constexpr int flooded_worker_exit = 5;
 
 // Grades one submission into `order.file`. It may leave the submission's processes running. Throws
 // EnvironmentError.
-void grade_work(const Lab& lab, const WorkerOrder& order);
+void grade_submission(const Lab& lab, const GradingJob& order);
 
 }  // namespace faultrig

@@ -22,8 +22,7 @@ constexpr std::uintmax_t largest_read = std::uintmax_t{256} << 20;
 std::string text_of(const LabProgram& program, const Lab& lab) {
   const std::string text =
       fmt::format("{}\n{}\n{}\n{}\n", program.file, program.kit, program.build, program.command);
-  return program.has_threads ? fmt::format("{}{} {}\n", text, lab.machine_seeds, lab.is_live)
-                             : text;
+  return program.has_threads ? fmt::format("{}{} {}\n", text, lab.vm_seeds, lab.is_live) : text;
 }
 
 // What is wrong with one work is told to its student, and stops nobody else's grade.
@@ -51,8 +50,8 @@ std::string basis_of(const Grade& grade, const Lab& lab, const LabItem& item, st
 }
 
 bool is_decided(const ItemGrade& item) {
-  return (item.standing == ItemStanding::earned && item.seeds >= item.asked) ||
-         (item.standing == ItemStanding::lost && !item.finding.empty());
+  return (item.status == ItemStatus::earned && item.seeds >= item.planned_seeds) ||
+         (item.status == ItemStatus::lost && !item.finding.empty());
 }
 
 }  // namespace
@@ -63,7 +62,7 @@ std::uint64_t digest_of(std::string_view text, std::uint64_t start) {
   return digest;
 }
 
-std::uint64_t digest_of_work(const fs::path& work) {
+std::uint64_t submission_digest(const fs::path& work) {
   if (!fs::is_directory(work)) return digest_of_file(work, digest_of(work.filename().string()));
   std::vector<fs::path> files;
   for (auto at =
@@ -82,14 +81,14 @@ std::uint64_t digest_of_work(const fs::path& work) {
   return digest;
 }
 
-void note_basis(Grade& grade, const Lab& lab, std::uint64_t work) {
+void set_grade_cache_keys(Grade& grade, const Lab& lab, std::uint64_t work) {
   for (ItemGrade& item : grade.items) {
     const auto from = std::ranges::find(lab.items, item.id, &LabItem::id);
     if (from != lab.items.end()) item.basis = basis_of(grade, lab, *from, work);
   }
 }
 
-void keep_graded(Grade& grade, const Grade& earlier) {
+void reuse_cached_grades(Grade& grade, const Grade& earlier) {
   if (!earlier.refusal.empty()) return;  // to find that out again takes a moment
   for (ItemGrade& item : grade.items) {
     const auto before = std::ranges::find(earlier.items, item.id, &ItemGrade::id);
@@ -99,12 +98,12 @@ void keep_graded(Grade& grade, const Grade& earlier) {
     ItemGrade kept = *before;
     kept.title = item.title;
     kept.visibility = item.visibility;
-    kept.most = item.most;
+    kept.max_points = item.max_points;
     if (!kept.hint.empty()) kept.hint = item.hint;
     item = std::move(kept);
   }
   grade.is_complete = std::ranges::all_of(
-      grade.items, [](const ItemGrade& item) { return item.standing != ItemStanding::waiting; });
+      grade.items, [](const ItemGrade& item) { return item.status != ItemStatus::waiting; });
   if (grade.is_complete) grade.seconds = earlier.seconds;
 }
 

@@ -20,14 +20,14 @@ namespace faultrig {
 std::uint64_t digest_of(std::string_view text, std::uint64_t start = 0xcbf29ce484222325);
 
 // Returns a digest of a submission's file names and contents, leaving out earlier results.
-std::uint64_t digest_of_work(const std::filesystem::path& work);
+std::uint64_t submission_digest(const std::filesystem::path& work);
 
 // Sets the cache key, `basis`, of every item. `work` is the digest of the submission.
-void note_basis(Grade& grade, const Lab& lab, std::uint64_t work);
+void set_grade_cache_keys(Grade& grade, const Lab& lab, std::uint64_t work);
 
 // Copies the results from `earlier` whose basis is unchanged, with the current points, titles and
 // hints. An item that ran out of time before its last seed is not copied. Marks the grade complete
 // if no item is left.
-void keep_graded(Grade& grade, const Grade& earlier);
+void reuse_cached_grades(Grade& grade, const Grade& earlier);
 
 }  // namespace faultrig

@@ -240,9 +240,9 @@ void add_variants_of_slow(std::vector<LabSchedule>& schedules, std::chrono::mill
   item.graded_by += fmt::format("stated_latency_ms={}", stated.count());
   const std::int64_t stated_us = std::chrono::microseconds(stated).count();
   for (std::size_t turn = 0, count = schedules.size(); turn < count; ++turn) {
-    const sim::WorldOptions world = sim::read_world(schedules[turn].plan);
+    const sim::SimEnvironmentOptions world = sim::read_world(schedules[turn].plan);
     if (world.longest_latency.value_or(Duration{}) <= stated) continue;
-    item.slow_turns.insert(turn);
+    item.slow_plans.insert(turn);
     if (schedules[turn].name.empty())
       schedules[turn].name = fmt::format("{} #{}", item.id, turn + 1);
     LabSchedule variant = schedules[turn];
@@ -295,7 +295,7 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
     item.variants += schedule.is_variant ? 1 : 0;
     item.more_plans.push_back(std::move(schedule.plan));
     item.schedule_names.push_back(std::move(schedule.name));
-    item.tells.push_back(std::move(schedule.tells));
+    item.schedule_descriptions.push_back(std::move(schedule.tells));
   }
   item.plan = item.more_plans.front();
   item.more_plans.erase(item.more_plans.begin());
@@ -360,7 +360,7 @@ void read_lab_head(const DeclaredOptions& head, Lab& lab) {
   lab.title = head.text("title", lab.name);
   lab.seeds = read_lab_seeds(head);
   lab.public_seeds = lab.seeds.size();
-  lab.machine_seeds = static_cast<std::size_t>(head.integer("machine_seeds"));
+  lab.vm_seeds = static_cast<std::size_t>(head.integer("machine_seeds"));
   lab.time_limit = head.place("time_limit").blame([&] {
     return parse_duration(head.text("time_limit"), "time_limit");
   });
@@ -460,15 +460,17 @@ std::string_view to_string(Guarantee guarantee) {
   return guarantee_words().at(static_cast<std::size_t>(guarantee));
 }
 
-std::size_t turn_of(std::uint64_t seed, std::size_t plans, std::size_t variants) {
+std::size_t plan_index_for_seed(std::uint64_t seed, std::size_t plans, std::size_t variants) {
   const std::uint64_t variant = (seed - first_variant_seed) / seeds_per_variant;
   const bool is_variant = seed >= first_variant_seed && variant < variants;
   return is_variant ? plans - variants + variant : seed % (plans - variants);
 }
 
-std::string LabItem::told_of(std::uint64_t seed) const {
-  const std::size_t at = turn(seed);
-  return at >= tells.size() || tells[at].empty() ? "" : tells[at] + "\n\n";
+std::string LabItem::describe_schedule(std::uint64_t seed) const {
+  const std::size_t at = plan_index(seed);
+  return at >= schedule_descriptions.size() || schedule_descriptions[at].empty()
+             ? ""
+             : schedule_descriptions[at] + "\n\n";
 }
 
 const LabItem& find_item(const Lab& lab, const std::string& id) {

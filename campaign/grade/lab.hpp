@@ -48,7 +48,7 @@ std::string_view to_string(Guarantee guarantee);
 inline constexpr std::uint64_t first_variant_seed = 10'000'000, seeds_per_variant = 100;
 // Returns the index of the plan that a seed selects among `plans`, of which the last `variants` are
 // variants.
-std::size_t turn_of(std::uint64_t seed, std::size_t plans, std::size_t variants);
+std::size_t plan_index_for_seed(std::uint64_t seed, std::size_t plans, std::size_t variants);
 
 // One entry of a lab's rubric: its points, the plans that test it, and its thresholds.
 struct LabItem {
@@ -72,25 +72,28 @@ struct LabItem {
   // For each plan, the name of its schedule or its `variant_of`; empty for the item's own plan.
   std::vector<std::string> schedule_names;
   std::vector<std::string> arguments;  // added to the command of every node
-  bool crashes_fail = false;       // whether a crash without a fault, in any run, loses the item
-  std::vector<std::string> tells;  // describes each schedule to students; may be empty
+  bool crashes_fail = false;  // whether a crash without a fault, in any run, loses the item
+  std::vector<std::string>
+      schedule_descriptions;  // describes each schedule to students; may be empty
   // The indexes of the plans whose latency is above the handout's. Each has a variant with the
   // handout's latency, and these are the last variants.
-  std::set<std::size_t> slow_turns;
+  std::set<std::size_t> slow_plans;
 
   std::size_t plan_count() const { return more_plans.size() + 1; }
   const RunPlan& plan_at(std::size_t turn) const { return turn == 0 ? plan : more_plans[turn - 1]; }
-  std::size_t turn(std::uint64_t seed) const { return turn_of(seed, plan_count(), variants); }
+  std::size_t plan_index(std::uint64_t seed) const {
+    return plan_index_for_seed(seed, plan_count(), variants);
+  }
   // Returns the description of the seed's schedule as a paragraph, or an empty string if it has
   // none.
-  std::string told_of(std::uint64_t seed) const;
+  std::string describe_schedule(std::uint64_t seed) const;
 };
 
 // A common mistake of students, and the finding by which it is recognized.
 struct LabMistake {
   std::string finding;             // a part of its name: "stale read"
   std::vector<std::string> items;  // ids; empty: all
-  std::string says;                // the explanation for the student
+  std::string explanation;         // the explanation for the student
 };
 
 // The system under test in a lab where students submit tests instead of a program.
@@ -105,7 +108,7 @@ struct Lab {
   std::string title;
   std::vector<std::uint64_t> seeds;  // the public ones, then the hidden ones
   std::size_t public_seeds = 0;      // how many of `seeds` are public
-  std::size_t machine_seeds = 0;     // how many of them are used for multithreaded submissions
+  std::size_t vm_seeds = 0;          // how many of them are used for multithreaded submissions
   bool is_live = false;              // --live: such submissions run on the host instead of in a VM
   std::chrono::milliseconds time_limit{};
   std::vector<std::string> packages;  // the Debian and Ubuntu packages that programs need

@@ -164,18 +164,19 @@ std::set<std::string> scripts_of(const LabItem& item) {
   return scripts;
 }
 
-ReadyItem ready_item(const LabItem& item, const std::string& manifest_file) {
-  ReadyItem ready{.turns = {}, .variants = item.variants};
+ItemRunners make_item_runners(const LabItem& item, const std::string& manifest_file) {
+  ItemRunners ready{.runners = {}, .variants = item.variants};
   for (std::size_t i = 0; i < item.plan_count(); ++i) {
     RunPlan plan = item.plan_at(i);
     plan.target = manifest_of_item(item, manifest_file);
     plan.check_threads = 1;
-    ready.turns.push_back(make_simulation_runner(experiment_of(simulation_of(std::move(plan)))));
+    ready.runners.push_back(make_simulation_runner(experiment_of(simulation_of(std::move(plan)))));
   }
   return ready;
 }
 
-std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Confinement& limits) {
+std::string submission_manifest(const Lab& lab, const LabProgram& program,
+                                const Confinement& limits) {
   std::set<std::string> workloads;
   for (const LabItem& item : lab.items) {
     for (std::size_t i = 0; i < item.plan_count(); ++i) workloads.insert(item.plan_at(i).workload);

@@ -28,12 +28,13 @@ void rename_scripts(RunPlan& plan, const std::function<std::string(const std::st
 
 // Creates the simulation runners for an item's plans and the program of this manifest. Throws
 // UsageError or EnvironmentError if the program does not start, which is tested once per process.
-ReadyItem ready_item(const LabItem& item, const std::string& manifest_file);
+ItemRunners make_item_runners(const LabItem& item, const std::string& manifest_file);
 
 // Returns the text of the target.toml that runs a submission; it belongs next to the folder `work`.
 // A simulated program runs under faultrig_confine, within `limits`. A multithreaded one is isolated
 // by a VM, where it runs as a user who cannot write the files that are used for grading.
-std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Confinement& limits);
+std::string submission_manifest(const Lab& lab, const LabProgram& program,
+                                const Confinement& limits);
 
 // Returns the path of the manifest whose command includes the item's `arguments`. If the item has
 // none, that is `manifest` itself.

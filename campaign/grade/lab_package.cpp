@@ -252,8 +252,8 @@ std::string packed_for_students(const Lab& lab) {
   return zip.finish();
 }
 
-std::vector<UngradedWork> work_without_language(const Lab& lab) {
-  std::vector<UngradedWork> all;
+std::vector<UngradableProgram> ungradable_programs(const Lab& lab) {
+  std::vector<UngradableProgram> all;
   for (const LabProgram& program : lab.programs) {
     const std::string& needed = (program.build.empty() ? program.command : program.build).front();
     const bool is_of_work = needed.find('/') != std::string::npos;

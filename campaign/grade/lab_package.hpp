@@ -20,10 +20,10 @@ std::string packed_for_students(const Lab& lab);
 
 // A form of submission that the lab accepts but Gradescope cannot grade, because none of the lab's
 // packages provides the `program` that builds or runs it.
-struct UngradedWork {
+struct UngradableProgram {
   std::string file;
   std::string program;
 };
-std::vector<UngradedWork> work_without_language(const Lab& lab);
+std::vector<UngradableProgram> ungradable_programs(const Lab& lab);
 
 }  // namespace faultrig

@@ -21,7 +21,7 @@ constexpr Duration min_lateness = std::chrono::milliseconds(30);
 constexpr std::size_t max_late_messages = 3, max_late_fields = 8, max_late_text = 40;
 
 struct LateMessage {
-  const SeenMessage* message;
+  const LoggedMessage* message;
   Time arrived;
   Duration lateness;  // how much later the newest message before it was sent
 };
@@ -45,7 +45,7 @@ std::string late_message_text(const Value& body) {
 
 std::vector<LateMessage> overtaken_messages(const MessageLog& log) {
   std::vector<LateMessage> all;
-  for (const SeenMessage& message : log.messages()) {
+  for (const LoggedMessage& message : log.messages()) {
     const bool is_between_nodes = !message.from.starts_with('c') && !message.to.starts_with('c');
     if (message.arrived && is_between_nodes) all.push_back({&message, *message.arrived, {}});
   }
@@ -69,7 +69,7 @@ std::vector<std::string> late_messages(const MessageLog& log) {
   std::vector<LateMessage> chosen;
   for (const LateMessage& one : late) {
     if (chosen.size() == max_late_messages) break;
-    const SeenMessage& message = *one.message;
+    const LoggedMessage& message = *one.message;
     const std::string text = late_message_text(message.message.wire_body());
     if (seen.insert(message.from + message.to + text).second) chosen.push_back(one);
   }
@@ -77,7 +77,7 @@ std::vector<std::string> late_messages(const MessageLog& log) {
   std::vector<std::string> sentences;
   sentences.reserve(chosen.size());
   for (const LateMessage& one : chosen) {
-    const SeenMessage& message = *one.message;
+    const LoggedMessage& message = *one.message;
     sentences.push_back(fmt::format(
         "A late message: at {}, after newer messages, {} received {}, which {} had sent at {}.",
         seconds(one.arrived), message.to, late_message_text(message.message.wire_body()),

@@ -37,7 +37,7 @@ Validity validity_without_crashes(const JudgedRun& run) {
 
 // An anomaly costs the items about safety, and what does not get on again the one about recovery:
 // no defect is paid for twice. Such an item has no rules but its own, which are about recovery.
-std::string failure_for(const JudgedRun& run, const LabItem& item, const NodeEnds& ends) {
+std::string failure_for(const JudgedRun& run, const LabItem& item, const UnexpectedExits& ends) {
   const RunRecord& record = run.record;
   if (item.guarantee != Guarantee::recovers) {
     const bool is_unsafe = std::any_of(
@@ -63,11 +63,11 @@ std::string failure_for(const JudgedRun& run, const LabItem& item, const NodeEnd
   return record.reads_at_end && !record.recovered ? "no recovery" : "";
 }
 
-void add_end(const std::string& text, NodeEnds& ends) {
+void add_end(const std::string& text, UnexpectedExits& ends) {
   if (text.empty()) return;
   ends.any = true;
   if (ends.refusal.empty()) {
-    const std::string refusal = refusal_of_machine(text);
+    const std::string refusal = sandbox_error_in(text);
     ends.refusal = refusal.substr(0, refusal.find('\n'));
   }
 }
@@ -92,18 +92,18 @@ std::string kind_of_end(std::string_view last_words) {
 
 }  // namespace
 
-SeedLook look_at(const JudgedRun& run, const LabItem& item) {
-  SeedLook look;
+SeedResult seed_result_of(const JudgedRun& run, const LabItem& item) {
+  SeedResult look;
   look.seed = run.record.plan.seed.value_or(0);
-  look.ends = ends_of_nodes(run.record);
+  look.ends = unexpected_exits_of(run.record);
   if (!look.ends.refusal.empty()) return look;
   look.failure = failure_for(run, item, look.ends);
-  look.may_be_machine = !run.record.interrupted.empty() ||
-                        look.ends.causes.contains(EndCause::too_slow) ||
-                        look.ends.causes.contains(EndCause::killed);
+  look.may_be_host_load = !run.record.interrupted.empty() ||
+                          look.ends.causes.contains(EndCause::too_slow) ||
+                          look.ends.causes.contains(EndCause::killed);
   look.is_unknown = look.failure.empty() && validity_without_crashes(run) == Validity::unknown;
   for (const Operation& operation : run.history.operations()) {
-    Answers& answers = look.answers[operation.f];
+    RequestCounts& answers = look.answers[operation.f];
     ++answers.asked;
     if (is_answered(operation)) ++answers.answered;
     if (operation.outcome == Outcome::ok) ++answers.done;
@@ -117,7 +117,7 @@ SeedLook look_at(const JudgedRun& run, const LabItem& item) {
   return look;
 }
 
-std::string story_of_failure(const JudgedRun& run, std::string& headline) {
+std::string explain_item_failure(const JudgedRun& run, std::string& headline) {
   std::vector<Verdict> told;
   const Validity worst_seen = run.judgement.validity;
   for (const Verdict& verdict : run.judgement.verdicts) {
@@ -130,7 +130,7 @@ std::string story_of_failure(const JudgedRun& run, std::string& headline) {
   return story(report);
 }
 
-std::uint64_t fullest_disk_in(const std::filesystem::path& run, const RunRecord& record) {
+std::uint64_t max_disk_usage_in(const std::filesystem::path& run, const RunRecord& record) {
   std::uint64_t most = 0;
   for (const NodeRecord& node : record.nodes) {
     const std::filesystem::path data = run / "nodes" / node.name / "data";
@@ -144,8 +144,8 @@ std::uint64_t fullest_disk_in(const std::filesystem::path& run, const RunRecord&
   return most;
 }
 
-NodeEnds ends_of_nodes(const RunRecord& record) {
-  NodeEnds ends;
+UnexpectedExits unexpected_exits_of(const RunRecord& record) {
+  UnexpectedExits ends;
   add_end(record.environment_error, ends);
   for (const NodeRecord& node : record.nodes) {
     ends.causes.insert(node.end_causes.begin(), node.end_causes.end());
@@ -171,8 +171,8 @@ bool lacks_module(const std::string& output) {
       [&](const char* message) { return output.find(message) != output.npos; });
 }
 
-std::string refusal_of_machine(const std::string& output) {
-  const std::size_t at = output.find(confinement_refused());
+std::string sandbox_error_in(const std::string& output) {
+  const std::size_t at = output.find(confinement_error_prefix());
   return at == output.npos ? "" : output.substr(at);
 }
 

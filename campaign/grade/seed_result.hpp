@@ -14,7 +14,7 @@
 namespace faultrig {
 
 // The nodes of a run that exited although no fault killed them.
-struct NodeEnds {
+struct UnexpectedExits {
   bool any = false;  // also true if a node could not be started
   std::set<EndCause> causes;
   // The error if the host could not sandbox the programs; otherwise empty.
@@ -23,11 +23,11 @@ struct NodeEnds {
   std::string kind;  // its category: "panic", "deadlock", "busy loop", "out of memory" ... or empty
 };
 
-NodeEnds ends_of_nodes(const RunRecord& record);
+UnexpectedExits unexpected_exits_of(const RunRecord& record);
 
 // Extracts from a program's output the error that the host could not set up the sandbox. Returns an
 // empty string if there is none.
-std::string refusal_of_machine(const std::string& output);
+std::string sandbox_error_in(const std::string& output);
 
 // Returns whether a build or a program failed for lack of a module. The student may well have had
 // it, so the staff decide.
@@ -48,37 +48,38 @@ inline constexpr const char* not_judged =
     "reason";
 
 // Counts the requests of one type and their responses.
-struct Answers {
+struct RequestCounts {
   std::uint64_t asked = 0;
   std::uint64_t answered = 0;  // got any response except a redirect
   std::uint64_t done = 0;      // the answered ones that were not declined
 };
 
-struct SeedLook {
+struct SeedResult {
   std::uint64_t seed = 0;
-  std::string failure;          // the name of the failure; empty if there is none
-  bool may_be_machine = false;  // it took too long or was killed, which a busy host can also cause
+  std::string failure;  // the name of the failure; empty if there is none
+  bool may_be_host_load =
+      false;  // it took too long or was killed, which a busy host can also cause
   bool is_unknown = false;
-  std::string unmet_wait;  // why its scenario did not occur; set by the caller of `look_at`
+  std::string unmet_wait;  // why its scenario did not occur; set by the caller of `seed_result_of`
   // why a rule never applied: "rule ... was not tried: no `voted` had term"
   std::string untried_rule;
-  NodeEnds ends;                           // if the sandbox failed, the run is meaningless
-  std::map<std::string, Answers> answers;  // by kind of operation
-  std::uint64_t messages = 0;              // messages between nodes; set by the caller
-  std::uint64_t disk_bytes = 0;            // the largest disk usage of a node; set by the caller
+  UnexpectedExits ends;                          // if the sandbox failed, the run is meaningless
+  std::map<std::string, RequestCounts> answers;  // by kind of operation
+  std::uint64_t messages = 0;                    // messages between nodes; set by the caller
+  std::uint64_t disk_bytes = 0;  // the largest disk usage of a node; set by the caller
   std::string digest;
   // For each event that the item requires, the nodes that logged it; set by the caller.
   std::map<std::string, std::set<std::string>> logged;
 };
 
 // Summarizes a checked run for grading this item.
-SeedLook look_at(const JudgedRun& run, const LabItem& item);
+SeedResult seed_result_of(const JudgedRun& run, const LabItem& item);
 
 // Returns the explanation of a run that failed the item: the relevant verdicts with their evidence.
 // Sets `headline` to a one-line summary.
-std::string story_of_failure(const JudgedRun& run, std::string& headline);
+std::string explain_item_failure(const JudgedRun& run, std::string& headline);
 
 // Returns the size in bytes of the largest data folder of any node of a stored run.
-std::uint64_t fullest_disk_in(const std::filesystem::path& run, const RunRecord& record);
+std::uint64_t max_disk_usage_in(const std::filesystem::path& run, const RunRecord& record);
 
 }  // namespace faultrig

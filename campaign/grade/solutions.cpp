@@ -77,7 +77,7 @@ std::vector<LabSolution> included_solutions(const Options& head, const std::stri
 
 bool is_lost(const Grade& grade, const std::string& id) {
   return std::any_of(grade.items.begin(), grade.items.end(), [&](const ItemGrade& item) {
-    return item.id == id && item.standing == ItemStanding::lost;
+    return item.id == id && item.status == ItemStatus::lost;
   });
 }
 
@@ -96,17 +96,18 @@ std::vector<LabSolution> read_solutions(std::string_view toml, const std::string
   return solutions;
 }
 
-std::vector<WorkFile> changed_files(const LabSolution& solution, std::vector<WorkFile> files) {
+std::vector<SolutionFile> changed_files(const LabSolution& solution,
+                                        std::vector<SolutionFile> files) {
   for (const TextChange& change : solution.changes) {
     std::size_t found = 0;
-    for (const WorkFile& file : files) found += count_in_text(file.text, change.replace);
+    for (const SolutionFile& file : files) found += count_in_text(file.text, change.replace);
     if (change.replace.empty() || found != 1) {
       throw UsageError(
           fmt::format("the text that `{}` replaces occurs {} times, but must occur exactly once",
                       solution.name, found),
           "copy it from the solution, with its spaces", solution.file, change.line, 1);
     }
-    for (WorkFile& file : files) {
+    for (SolutionFile& file : files) {
       const std::size_t at = file.text.find(change.replace);
       if (at != std::string::npos) file.text.replace(at, change.replace.size(), change.by);
     }
@@ -114,25 +115,25 @@ std::vector<WorkFile> changed_files(const LabSolution& solution, std::vector<Wor
   return files;
 }
 
-std::vector<std::string> faults_of_lab(const std::vector<LabSolution>& solutions,
-                                       const std::vector<Grade>& grades) {
+std::vector<std::string> lab_defects(const std::vector<LabSolution>& solutions,
+                                     const std::vector<Grade>& grades) {
   std::vector<std::string> faults;
   for (std::size_t i = 0; i < solutions.size(); ++i) {
     const LabSolution& solution = solutions[i];
     for (const ItemGrade& item : grades.at(i).items) {
       const bool is_meant = strings::is_among(item.id, solution.loses);
       // Time ended: whoever asked for so many seeds says so.
-      const bool is_tried_in_part = item.seeds > 0 && item.seeds < item.asked;
+      const bool is_tried_in_part = item.seeds > 0 && item.seeds < item.planned_seeds;
       if (!item.is_graded() && is_tried_in_part) continue;
       // A mistake may keep another item's scenario from occurring.
       if (!solution.loses.empty() && !is_meant) continue;
-      if (item.standing == ItemStanding::unjudged || item.standing == ItemStanding::waiting) {
+      if (item.status == ItemStatus::ungraded || item.status == ItemStatus::waiting) {
         faults.push_back(fmt::format("item `{}` could not be graded for `{}`: {}", item.id,
                                      solution.name, fmt::join(item.for_staff, "; ")));
-      } else if (item.standing == ItemStanding::lost && solution.loses.empty()) {
+      } else if (item.status == ItemStatus::lost && solution.loses.empty()) {
         faults.push_back(fmt::format("item `{}` fails `{}`, which is a correct solution: {}",
                                      item.id, solution.name, item.reason));
-      } else if (item.standing == ItemStanding::earned && is_meant) {
+      } else if (item.status == ItemStatus::earned && is_meant) {
         faults.push_back(fmt::format("item `{}` passes `{}`, which is an incorrect solution: {}",
                                      item.id, solution.name, item.reason));
       }
@@ -141,8 +142,8 @@ std::vector<std::string> faults_of_lab(const std::vector<LabSolution>& solutions
   return faults;
 }
 
-std::string worth_of_items(const std::vector<LabSolution>& solutions,
-                           const std::vector<Grade>& grades) {
+std::string item_coverage_table(const std::vector<LabSolution>& solutions,
+                                const std::vector<Grade>& grades) {
   std::string text = fmt::format("{:<16} {:>6}  finds\n", "item", "points");
   for (const ItemGrade& item : grades.front().items) {
     std::vector<std::string> found;
@@ -150,7 +151,7 @@ std::string worth_of_items(const std::vector<LabSolution>& solutions,
       if (is_lost(grades[i], item.id)) found.push_back(solutions[i].name);
     }
     text += fmt::format(
-        "{:<16} {:>6}  {}\n", item.id, item.most,
+        "{:<16} {:>6}  {}\n", item.id, item.max_points,
         found.empty() ? "none of the wrong solutions" : fmt::format("{}", fmt::join(found, ", ")));
   }
   return text;

@@ -38,21 +38,22 @@ std::vector<LabSolution> read_solutions(std::string_view toml, const std::string
                                         const std::vector<std::string>& items);
 
 // One source file of a solution.
-struct WorkFile {
+struct SolutionFile {
   std::string name;
   std::string text;
 };
 // Returns the files with the solution's changes applied. Throws UsageError unless each text to
 // replace occurs exactly once.
-std::vector<WorkFile> changed_files(const LabSolution& solution, std::vector<WorkFile> files);
+std::vector<SolutionFile> changed_files(const LabSolution& solution,
+                                        std::vector<SolutionFile> files);
 
 // Returns a sentence for each defect of the lab that the solutions' grades reveal, such as an item
 // that a correct solution loses or an incorrect one passes.
-std::vector<std::string> faults_of_lab(const std::vector<LabSolution>& solutions,
-                                       const std::vector<Grade>& grades);
+std::vector<std::string> lab_defects(const std::vector<LabSolution>& solutions,
+                                     const std::vector<Grade>& grades);
 // Returns a table with a line for each item: its points, and the incorrect solutions that it
 // catches.
-std::string worth_of_items(const std::vector<LabSolution>& solutions,
-                           const std::vector<Grade>& grades);
+std::string item_coverage_table(const std::vector<LabSolution>& solutions,
+                                const std::vector<Grade>& grades);
 
 }  // namespace faultrig

@@ -110,7 +110,7 @@ struct TestedSeeds {
   std::optional<std::uint64_t> first_unknown;
 };
 
-TestedSeeds until_failure(Runner& runner, const TriedTests& tests,
+TestedSeeds until_failure(Runner& runner, const StudentTestRunners& tests,
                           const std::vector<std::uint64_t>& seeds, const ItemGrading& judging) {
   TestedSeeds all;
   for (std::size_t from = 0; from < seeds.size(); from += tests_at_once) {
@@ -154,7 +154,8 @@ fs::path file_of_tests(const Lab& lab, const fs::path& work) {
   return nearest == found.end() ? fs::path() : *nearest;
 }
 
-TriedTests ready_tests(const Lab& lab, const LabItem& item, const fs::path& file) {
+StudentTestRunners make_student_test_runners(const Lab& lab, const LabItem& item,
+                                             const fs::path& file) {
   if (is_script_name(lab.tests->file)) {
     expect_model(file.string());
     return {tried_on(lab, item.plan, item.bug, file), tried_on(lab, item.plan, "", file),
@@ -165,10 +166,10 @@ TriedTests ready_tests(const Lab& lab, const LabItem& item, const fs::path& file
   return {tried_on(lab, plan, item.bug), tried_on(lab, plan, ""), verdict_of_plan};
 }
 
-ItemGrade grade_tests(const LabItem& item, const TriedTests& tests,
+ItemGrade grade_tests(const LabItem& item, const StudentTestRunners& tests,
                       const std::vector<std::uint64_t>& seeds, const ItemGrading& judging) {
-  ItemGrade grade = waiting_item(item);
-  grade.standing = ItemStanding::lost;
+  ItemGrade grade = pending_item_grade(item);
+  grade.status = ItemStatus::lost;
   const std::string home = fmt::format("--item {}", item.id);
   std::string headline;
   const TestedSeeds planted = until_failure(*tests.planted, tests, seeds, judging);
@@ -183,20 +184,20 @@ ItemGrade grade_tests(const LabItem& item, const TriedTests& tests,
     // The story is that of the system without the bug, which is not to be given away.
     const JudgedRun unclear = run_test(*tests.clean, *planted.first_unknown, judging);
     if (tests.verdict(unclear) == Validity::unknown) {
-      grade.story = story_of_failure(unclear, headline);
+      grade.story = explain_item_failure(unclear, headline);
     }
     return grade;
   }
   const TestedSeeds clean = until_failure(*tests.clean, tests, seeds, judging);
   grade.seeds = clean.tried;
   if (!clean.failed) {
-    grade.standing = ItemStanding::earned;
+    grade.status = ItemStatus::earned;
     grade.reason = fmt::format("found with seed {}, and no false alarm in {}", *planted.failed,
                                counted(clean.tried, "seed"));
     return grade;
   }
   grade.finding = "false alarm";
-  grade.story = story_of_failure(run_test(*tests.clean, *clean.failed, judging), headline);
+  grade.story = explain_item_failure(run_test(*tests.clean, *clean.failed, judging), headline);
   grade.reason =
       fmt::format("a false alarm: your tests fail without any bug, with seed {}", *clean.failed);
   grade.repeat_with = fmt::format("{} --seed {}", home, *clean.failed);

@@ -127,7 +127,7 @@ std::string missing_for_own_build(const LabProgram& work, const Lab& lab) {
     if (find_in_path(command->front(), confined_path).empty()) return command->front();
   }
   const bool needs_machines = work.has_threads && !lab.is_live;
-  return needs_machines && !what_machines_lack().empty() ? missing_machines : "";
+  return needs_machines && !why_vms_cannot_start().empty() ? missing_vm_backend : "";
 }
 
 // Whether goroutines need a VM is known only after their build.
@@ -217,7 +217,7 @@ ConfinedRun run_confined(const Confinement& limits, const std::vector<std::strin
     if (own.empty()) command.insert(command.begin() + 1, "--tell");
     if (!shown.empty()) command.insert(command.begin() + 1, {"--show", shown.string()});
     processes.start(0, command, output);
-    const std::chrono::nanoseconds deadline = timeout.clock() + timeout.with_work;
+    const std::chrono::nanoseconds deadline = timeout.clock() + timeout.cpu_limit;
     // Time in which a busy machine lets the compiler wait is not the student's.
     const auto why_over = limit_on_run(timeout);
     while (true) {
@@ -227,7 +227,7 @@ ConfinedRun run_confined(const Confinement& limits, const std::vector<std::strin
       }
       if (!why_over().empty() && timeout.clock() > deadline) {
         tried.why_stopped = fmt::format("it took more than {} minutes",
-                                        timeout.with_work / std::chrono::minutes(1));
+                                        timeout.cpu_limit / std::chrono::minutes(1));
       } else if (limits.may_write && size_of_folder(limits.folder) > max_built_bytes) {
         tried.why_stopped = fmt::format("it wrote more than {} GB", max_built_bytes >> 30);
       }
@@ -264,9 +264,9 @@ Confinement limits_of_build(Confinement limits) {
   return limits;
 }
 
-void note_build(const std::string& name, const ConfinedRun& tried, HandedIn& in) {
-  in.trouble = refusal_of_machine(tried.output);
-  if (!in.trouble.empty() || (tried.why_stopped.empty() && tried.exit_code == 0)) return;
+void note_build(const std::string& name, const ConfinedRun& tried, BuiltSubmission& in) {
+  in.staff_problem = sandbox_error_in(tried.output);
+  if (!in.staff_problem.empty() || (tried.why_stopped.empty() && tried.exit_code == 0)) return;
   if (lacks_module(tried.output)) return note_missing_module(tried.output, in);
   in.refusal = fmt::format("Your work does not build: `{}` {}.\n\n{}\n", name,
                            tried.why_stopped.empty()
@@ -276,15 +276,15 @@ void note_build(const std::string& name, const ConfinedRun& tried, HandedIn& in)
 }
 
 // Only exit code 1 says that the student is at fault. The sheets state no limit for the build.
-void note_mit_build(const ConfinedRun& tried, HandedIn& in) {
+void note_mit_build(const ConfinedRun& tried, BuiltSubmission& in) {
   if (tried.why_stopped.empty() && (tried.exit_code == 0 || tried.exit_code == 1)) {
     return note_build("go build", tried, in);
   }
-  in.trouble = refusal_of_machine(tried.output);
-  if (!in.trouble.empty()) return;
+  in.staff_problem = sandbox_error_in(tried.output);
+  if (!in.staff_problem.empty()) return;
   const std::string why =
       tried.why_stopped.empty() ? tried.output : "It was stopped because " + tried.why_stopped;
-  in.trouble = "the submission could not be built. " + why;
+  in.staff_problem = "the submission could not be built. " + why;
   in.refusal = fmt::format(
       "Your work was not graded, because faultrig could not build it. The course staff can see "
       "this message.\n\n{}\n",
@@ -293,12 +293,12 @@ void note_mit_build(const ConfinedRun& tried, HandedIn& in) {
 
 // Returns false if the program has to be built as it is and run in a VM.
 bool build_for_simulator(const LabProgram& program, const Confinement& limits,
-                         const fs::path& folder, HandedIn& in, const BuildControl& control) {
+                         const fs::path& folder, BuiltSubmission& in, const BuildControl& control) {
   GoBuild go;
   try {
     go = prepare_go_build(program, limits.folder, folder);
   } catch (const EnvironmentError& error) {
-    in.trouble = error.what();
+    in.staff_problem = error.what();
     return true;
   }
   give_to(limits.user, limits.folder);
@@ -308,7 +308,7 @@ bool build_for_simulator(const LabProgram& program, const Confinement& limits,
   fs::remove_all(go.toolbox);
   give_to(0, limits.folder);
   if (tried.exit_code == needs_newer_go) {
-    in.missing = tried.output;
+    in.missing_tool = tried.output;
   } else if (program.kit == mit_kit) {
     note_mit_build(tried, in);
   } else if (tried.exit_code != cannot_be_simulated) {
@@ -317,24 +317,24 @@ bool build_for_simulator(const LabProgram& program, const Confinement& limits,
     in.for_staff.push_back("the work runs in a VM, with few seeds: " + tried.output);
     return false;
   } else {
-    in.trouble = tried.output;
+    in.staff_problem = tried.output;
   }
   return true;
 }
 
 void write_manifests(const Lab& lab, const LabProgram& program, const Confinement& limits,
                      const std::string& manifest) {
-  write_file(manifest, manifest_of_work(lab, program, limits));
+  write_file(manifest, submission_manifest(lab, program, limits));
   for (const LabItem& item : lab.items) {
     if (item.arguments.empty()) continue;
     LabProgram own = program;
     own.command.insert(own.command.end(), item.arguments.begin(), item.arguments.end());
-    write_file(manifest_of_item(item, manifest), manifest_of_work(lab, own, limits));
+    write_file(manifest_of_item(item, manifest), submission_manifest(lab, own, limits));
   }
 }
 
 void build(const LabProgram& program, const Confinement& limits, const fs::path& folder,
-           HandedIn& in, const BuildControl& control) {
+           BuiltSubmission& in, const BuildControl& control) {
   if (program.build.empty()) return;
   give_to(limits.user, limits.folder);
   ConfinedRun tried = run_confined(limits, program.build, folder / "build.txt", control.limit);
@@ -376,8 +376,8 @@ void add_kit(const std::string& kit, const fs::path& work) {
 
 }  // namespace
 
-void note_missing_module(const std::string& output, HandedIn& in) {
-  in.trouble = "the submission needs a module that this host does not have. " + output;
+void note_missing_module(const std::string& output, BuiltSubmission& in) {
+  in.staff_problem = "the submission needs a module that this host does not have. " + output;
   in.refusal = fmt::format(
       "Your work was not graded, because it needs a module that the grading host does not have. "
       "The course staff will decide.\n\n{}\n",
@@ -398,7 +398,7 @@ std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once) {
   return std::max(for_compilers_mb, programs * mb_of_each);
 }
 
-std::string missing_for(const Lab& lab, const fs::path& given) {
+std::string missing_tool_for(const Lab& lab, const fs::path& given) {
   const bool is_folder = fs::is_directory(given);
   if (is_folder && ::access(given.c_str(), R_OK | X_OK) != 0) return "";  // its grade says so
   const fs::path folder = is_folder ? folder_with(given, lab.programs) : given.parent_path();
@@ -410,15 +410,15 @@ std::string missing_for(const Lab& lab, const fs::path& given) {
   return program == nullptr ? "" : missing_program(*program, lab);
 }
 
-HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
-                 const std::string& group, const BuildControl& control) {
-  HandedIn in;
+BuiltSubmission build_submission(const Lab& lab, const fs::path& given, const fs::path& folder,
+                                 const std::string& group, const BuildControl& control) {
+  BuiltSubmission in;
   const fs::path work = folder / "work";
   fs::create_directories(work);
   try {
     in.refusal = copy_given(lab, given, work);
   } catch (const fs::filesystem_error& error) {
-    in.trouble = visible_line(error.what());  // the grader may not read it
+    in.staff_problem = visible_line(error.what());  // the grader may not read it
     return in;
   }
   if (!in.refusal.empty()) return in;
@@ -443,8 +443,8 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
         program->file, program->kit, lab.name);
     return in;
   }
-  in.missing = missing_program(*program, lab);
-  if (!in.missing.empty()) return in;
+  in.missing_tool = missing_program(*program, lab);
+  if (!in.missing_tool.empty()) return in;
   if (!is_mit && !program->kit.empty()) add_kit(program->kit, work);
   Confinement limits = lab.limits;
   limits.folder = fs::absolute(work).lexically_normal().string();
@@ -452,10 +452,10 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
   limits.hidden = {fs::absolute(lab.folder).lexically_normal().string(), share_folder().string()};
   limits.group = group;
   // Work that could say in the machine's name that it does not run would keep all points.
-  ::setenv(confinement_mark, new_secret().c_str(), 1);
+  ::setenv(confinement_token_variable, new_secret().c_str(), 1);
   const ConfinedRun told = run_confined(limits, {}, folder / "confinement.txt", control.limit);
   if (told.exit_code != 0) {
-    in.trouble = told.output;
+    in.staff_problem = told.output;
     return in;
   }
   if (!told.output.starts_with(confined_in_namespaces)) {
@@ -466,8 +466,8 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
       build_for_simulator(built, limits_of_build(limits), folder, in, control)) {
     built.has_threads = false;
   } else {
-    in.missing = missing_for_own_build(built, lab);
-    if (!in.missing.empty()) return in;
+    in.missing_tool = missing_for_own_build(built, lab);
+    if (!in.missing_tool.empty()) return in;
     build(built, limits_of_build(limits), folder, in, control);
   }
   in.has_threads = built.has_threads;

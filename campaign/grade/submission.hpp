@@ -17,40 +17,40 @@
 namespace faultrig {
 
 // The result of building a submission.
-struct HandedIn {
+struct BuiltSubmission {
   std::string manifest;  // path of target.toml
   std::string refusal;   // tells the student why it cannot be run; empty if it can
   // if not empty, why the staff must look at it; `refusal` then costs no points
-  std::string trouble;
-  std::string missing;  // a tool that it needs and this host lacks, such as "go"; else empty
+  std::string staff_problem;
+  std::string missing_tool;  // a tool that it needs and this host lacks, such as "go"; else empty
   std::vector<std::string> for_staff;  // notes that only the staff see
   bool has_threads = false;            // whether it must run as described in threaded_work.hpp
 };
 
 // Refers a submission to the staff because its `output` names a missing module (`lacks_module`).
-void note_missing_module(const std::string& output, HandedIn& in);
+void note_missing_module(const std::string& output, BuiltSubmission& in);
 
-// The value of `missing` if this host cannot start a deterministic VM.
-inline constexpr const char* missing_machines = "--backend vm";
+// The value of `missing_tool` if this host cannot start a deterministic VM.
+inline constexpr const char* missing_vm_backend = "--backend vm";
 
 // Returns the memory limit for all processes of a submission that has `at_once` parallel runs.
 std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once);
 
 // Returns a tool that the submission needs and this host lacks, such as "go", or an empty string.
-std::string missing_for(const Lab& lab, const std::filesystem::path& work);
+std::string missing_tool_for(const Lab& lab, const std::filesystem::path& work);
 
 // The time limit of a build, and the function that kills the processes that it leaves behind.
 struct BuildControl {
   TimeLimits limit = {std::chrono::minutes(3), std::chrono::minutes(3)};
-  std::function<void()> clean_up = end_programs;
+  std::function<void()> clean_up = kill_child_programs;
 };
 
 // Copies the submission `work`, a folder or a single file, into the existing `folder` and builds
 // it. `group` is the folder of its cgroup and may be empty. Only the student's build is run, and
 // afterwards all children of this process are killed. Throws EnvironmentError if files cannot be
 // written.
-HandedIn take_in(const Lab& lab, const std::filesystem::path& work,
-                 const std::filesystem::path& folder, const std::string& group,
-                 const BuildControl& control = {});
+BuiltSubmission build_submission(const Lab& lab, const std::filesystem::path& work,
+                                 const std::filesystem::path& folder, const std::string& group,
+                                 const BuildControl& control = {});
 
 }  // namespace faultrig

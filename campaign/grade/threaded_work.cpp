@@ -71,7 +71,7 @@ void add_last_lines(const fs::path& folder, RunRecord& record) {
 // lasts until the next one begins.
 class ThreadedRunner final : public Runner {
  public:
-  ThreadedRunner(Experiment experiment, const fs::path& scratch, const ThreadedWork& work,
+  ThreadedRunner(Experiment experiment, const fs::path& scratch, const ThreadedSubmission& work,
                  const LabItem& item)
       : Runner(std::move(experiment), {.runs_folder = scratch.string()}),
         work_(work),
@@ -83,7 +83,7 @@ class ThreadedRunner final : public Runner {
     fs::create_directories(scratch);
     work_.run(item_, request.seed, scratch, output);
     const auto refused = [&](const std::string& why) {
-      return RunRefused(
+      return HostCannotRun(
           fmt::format("item `{}`, seed {}: {}", item_.id, request.seed, visible_line(why)));
     };
     Trial trial{request};
@@ -106,7 +106,7 @@ class ThreadedRunner final : public Runner {
   }
 
  private:
-  const ThreadedWork& work_;
+  const ThreadedSubmission& work_;
   const LabItem& item_;
 };
 
@@ -114,15 +114,15 @@ class ThreadedRunner final : public Runner {
 
 std::vector<std::uint64_t> seeds_for_threads(const Lab& lab) {
   std::vector<std::uint64_t> seeds = lab.seeds;
-  if (seeds.size() <= lab.machine_seeds) return seeds;
-  const auto last = static_cast<std::ptrdiff_t>(lab.machine_seeds / 2);
-  const auto first = static_cast<std::ptrdiff_t>(lab.machine_seeds) - last;
+  if (seeds.size() <= lab.vm_seeds) return seeds;
+  const auto last = static_cast<std::ptrdiff_t>(lab.vm_seeds / 2);
+  const auto first = static_cast<std::ptrdiff_t>(lab.vm_seeds) - last;
   seeds.erase(seeds.begin() + first, seeds.end() - last);
   return seeds;
 }
 
 RunPlan plan_for_threads(RunPlan plan, bool is_live) {
-  const sim::WorldOptions world = sim::read_world(plan);
+  const sim::SimEnvironmentOptions world = sim::read_world(plan);
   if (world.longest_latency) {
     const Duration mean =
         (world.shortest_latency.value_or(Duration{}) + *world.longest_latency) / 2;
@@ -135,7 +135,7 @@ RunPlan plan_for_threads(RunPlan plan, bool is_live) {
   return plan;
 }
 
-ThreadedWork::ThreadedWork(const Lab& lab, const fs::path& folder)
+ThreadedSubmission::ThreadedSubmission(const Lab& lab, const fs::path& folder)
     : lab_(lab), scratch_(folder / "runs"), node_(folder / "node") {
   fs::create_directories(node_ / "scripts");
   fs::rename(folder / "work", node_ / "work");
@@ -147,13 +147,13 @@ ThreadedWork::ThreadedWork(const Lab& lab, const fs::path& folder)
     }
   }
   if (!lab.is_live) {
-    node_ = keep_for_machines(node_, fmt::format("{:016x}", digest_of_work(node_)));
+    node_ = cache_submission_for_vm(node_, fmt::format("{:016x}", submission_digest(node_)));
   }
 }
 
 // Beside what nodes see, so that no plan changes the machine of another one.
-fs::path ThreadedWork::plan_file(const LabItem& item, std::uint64_t seed) const {
-  RunPlan plan = plan_for_threads(item.plan_at(item.turn(seed)), lab_.is_live);
+fs::path ThreadedSubmission::plan_file(const LabItem& item, std::uint64_t seed) const {
+  RunPlan plan = plan_for_threads(item.plan_at(item.plan_index(seed)), lab_.is_live);
   plan.name = lab_.name;
   plan.target = (node_ / "target.toml").string();
   rename_scripts(plan, [this](const std::string& script) {
@@ -165,8 +165,8 @@ fs::path ThreadedWork::plan_file(const LabItem& item, std::uint64_t seed) const 
   return file;
 }
 
-int ThreadedWork::run(const LabItem& item, std::uint64_t seed, const fs::path& runs,
-                      const fs::path& output) const {
+int ThreadedSubmission::run(const LabItem& item, std::uint64_t seed, const fs::path& runs,
+                            const fs::path& output) const {
   const std::vector<std::string> command = command_for_plan(plan_file(item, seed));
   ChildProcesses processes;
   {
@@ -176,7 +176,7 @@ int ThreadedWork::run(const LabItem& item, std::uint64_t seed, const fs::path& r
   return processes.wait().exit_code;  // a VM has a budget, and a live run ends by its plan
 }
 
-ReadyItem ThreadedWork::ready(const LabItem& item) const {
+ItemRunners ThreadedSubmission::runners_for(const LabItem& item) const {
   Experiment experiment;
   experiment.plan = plan_for_threads(item.plan_at(0), lab_.is_live);
   return {{std::make_shared<ThreadedRunner>(std::move(experiment), scratch_, *this, item)}};

@@ -19,24 +19,24 @@
 namespace faultrig {
 
 // Thrown if this host could not execute a run, which says nothing about the submission.
-struct RunRefused : std::runtime_error {
+struct HostCannotRun : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Returns the lab's first and last seeds, `machine_seeds` in all. The last ones are hidden.
+// Returns the lab's first and last seeds, `vm_seeds` in all. The last ones are hidden.
 std::vector<std::uint64_t> seeds_for_threads(const Lab& lab);
 
 // Converts a simulation's plan into one for real processes. Its latency becomes the mean latency of
 // [sim], and the rest of that table is dropped.
 RunPlan plan_for_threads(RunPlan plan, bool is_live);
 
-class ThreadedWork {
+class ThreadedSubmission {
  public:
   // `folder` was prepared by `take_in`. `lab` is borrowed. Throws EnvironmentError.
-  ThreadedWork(const Lab& lab, const std::filesystem::path& folder);
+  ThreadedSubmission(const Lab& lab, const std::filesystem::path& folder);
 
-  // Returns the item's runners. They may throw `RunRefused`, and this object must outlive them.
-  ReadyItem ready(const LabItem& item) const;
+  // Returns the item's runners. They may throw `HostCannotRun`, and this object must outlive them.
+  ItemRunners runners_for(const LabItem& item) const;
 
   // Runs one seed and returns the exit code. The run folder goes below `runs`, and the printed text
   // into `output`.

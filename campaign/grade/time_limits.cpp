@@ -57,15 +57,15 @@ class RunTimeLimit {
     slept_ += std::max(std::chrono::nanoseconds(0), now - *last_at_ - worked - waited);
     last_at_ = read;  // nobody slept meanwhile
     last_ = time;
-    if (worked_ > time_limits_.with_work) {
+    if (worked_ > time_limits_.cpu_limit) {
       reason_ = fmt::format(
           "{} {} s in one run", cpu_limit_reached,
-          std::chrono::duration_cast<std::chrono::seconds>(time_limits_.with_work).count());
+          std::chrono::duration_cast<std::chrono::seconds>(time_limits_.cpu_limit).count());
     }
-    if (slept_ > time_limits_.with_sleep) {
+    if (slept_ > time_limits_.sleep_limit) {
       reason_ = fmt::format(
           "the program slept for more than {} s in one run",
-          std::chrono::duration_cast<std::chrono::seconds>(time_limits_.with_sleep).count());
+          std::chrono::duration_cast<std::chrono::seconds>(time_limits_.sleep_limit).count());
     }
   }
 
@@ -187,7 +187,7 @@ const SimulatedTarget* guarded_target(const SimulatedTarget* target) {
 
 std::uint64_t messages_in_this_thread() { return sent_messages; }
 
-std::uint64_t take_fullest_disk() { return std::exchange(fullest_disk, 0); }
+std::uint64_t take_peak_disk_usage() { return std::exchange(fullest_disk, 0); }
 
 std::function<Stop()> limit_on_messages(int max_mb) {
   const std::uint64_t most = sent_bytes + static_cast<std::uint64_t>(max_mb) * 1'000'000;

@@ -19,10 +19,10 @@ inline constexpr const char* cpu_limit_reached = "the program worked for more th
 // Limits on the time that a run's programs spend computing and sleeping. Waiting for a processor
 // does not count, so a busy or slow host fails nobody.
 struct TimeLimits {
-  std::chrono::milliseconds with_work;
-  std::chrono::milliseconds with_sleep;
+  std::chrono::milliseconds cpu_limit;
+  std::chrono::milliseconds sleep_limit;
   // measures the programs; tests replace it
-  std::function<ProgramTime()> processor = time_of_programs;
+  std::function<ProgramTime()> processor = cpu_time_of_programs;
   std::function<std::chrono::nanoseconds()> clock = machine_time;
 };
 
@@ -48,7 +48,7 @@ const SimulatedTarget* guarded_target(const SimulatedTarget* target);
 // Returns how many messages such nodes have exchanged in all runs of the calling thread.
 std::uint64_t messages_in_this_thread();
 // Returns the peak size in bytes of one such node's files in this thread, and resets it.
-std::uint64_t take_fullest_disk();
+std::uint64_t take_peak_disk_usage();
 
 // Starts counting the traffic of a run in the calling thread. Poll the result during the run: it
 // asks to stop once the nodes have exchanged about `max_mb` megabytes of JSON, counting at least

@@ -26,7 +26,7 @@ class BehaviourSummary {
         static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::seconds>(end).count());
     const std::uint64_t most = std::min(RunNotes::max_per_name, max_per_second * (seconds + 1));
     for (std::size_t i = 0; i < notes.names.size(); ++i) {
-      hashes_.push_back(hash_of_word(notes.names[i]) | 1);
+      hashes_.push_back(stable_name_hash(notes.names[i]) | 1);
       words_.push_back(notes.times[i] > most ? 0 : hashes_.back());
     }
     std::size_t nodes = 0;
@@ -50,7 +50,7 @@ class BehaviourSummary {
     compare_with_before(note, word);
     for (const FaultRecord& fault : faults_) {
       if (fault.started > note.at || (fault.ended && *fault.ended < note.at)) continue;
-      add(Sort::faults, {word, hash_of_word(fault.family)});
+      add(Sort::faults, {word, stable_name_hash(fault.family)});
     }
     last_[node] = last_word_ = word;
     last_speaker_ = node;
@@ -107,7 +107,8 @@ class BehaviourSummary {
 
 }  // namespace
 
-std::vector<Feature> behaviour_of(const RunNotes& notes, const std::vector<FaultRecord>& faults) {
+std::vector<Feature> coverage_features(const RunNotes& notes,
+                                       const std::vector<FaultRecord>& faults) {
   return BehaviourSummary(notes, faults).take();
 }
 

@@ -21,6 +21,7 @@ using Feature = std::uint32_t;  // a hash
 
 // Returns the run's distinct features in order of appearance. Events that nodes log constantly are
 // ignored.
-std::vector<Feature> behaviour_of(const RunNotes& notes, const std::vector<FaultRecord>& faults);
+std::vector<Feature> coverage_features(const RunNotes& notes,
+                                       const std::vector<FaultRecord>& faults);
 
 }  // namespace faultrig

@@ -81,7 +81,7 @@ auto worth_of_operations(const std::vector<Operation>& operations) {
     if (operation.outcome != Outcome::ok) continue;
     ++done;
     changes = changes || role_of(operation.f).changes;
-    tells = tells || role_of(operation.f).tells;
+    tells = tells || role_of(operation.f).observes;
   }
   return std::tuple(changes, tells, -std::ssize(keys), done);
 }
@@ -145,8 +145,8 @@ std::optional<CampaignDoubt> ExhaustiveStrategy::doubt() const {
   return CampaignDoubt{CampaignDoubt::Cause::incomplete, "not every order was explored"};
 }
 
-SmallRun small_run(const ReadySimulation& asked, int operations, OrderBounds bounds,
-                   bool keeps_seed) {
+SmallRun make_small_run(const ReadySimulation& asked, int operations, OrderBounds bounds,
+                        bool keeps_seed) {
   const RunPlan calm = with_one_key(without_faults(asked.plan));
   if (sim::read_order(calm)) {
     throw backend_options(calm, "sim")

@@ -25,7 +25,7 @@ struct OrdersCovered {
 // Runs a small plan in every interleaving and checks each like a normal run. It starts without
 // crashes and allows one more at a time, so a counterexample has the fewest crashes, and a search
 // that ends early has still completed some bound. Requires a simulation runner for a plan from
-// `small_run`.
+// `make_small_run`.
 //
 // Cost: one simulated run per interleaving, on one thread. Their number grows exponentially with
 // operations, nodes and bounds.
@@ -67,7 +67,7 @@ struct SmallRun {
 // Reduces a simulation to this many operations; a script keeps all of its own. Three reads of three
 // keys would show nothing, so unless `keeps_seed` is set, it looks for a seed whose operations
 // update and read the same key. Throws UsageError. Cost: a few dozen short runs.
-SmallRun small_run(const ReadySimulation& asked, int operations, OrderBounds bounds,
-                   bool keeps_seed);
+SmallRun make_small_run(const ReadySimulation& asked, int operations, OrderBounds bounds,
+                        bool keeps_seed);
 
 }  // namespace faultrig

@@ -30,7 +30,7 @@ std::string listed_steps(std::span<const OfferedStep> offered) {
 
 }  // namespace
 
-OrderTree::Level OrderTree::level_behind(std::span<const OfferedStep> offered) const {
+OrderTree::Level OrderTree::next_level(std::span<const OfferedStep> offered) const {
   Level level;
   level.offered.assign(offered.begin(), offered.end());
   level.left = bounds_;
@@ -60,12 +60,12 @@ std::optional<OrderStep> OrderTree::choose(std::span<const OfferedStep> offered)
   if (depth_ < levels_.size()) {
     const Level& level = levels_[depth_];
     if (std::ranges::equal(level.offered, offered)) return level.taken;
-    differ(fmt::format(
+    note_nondeterminism(fmt::format(
         "after the same {} steps, the possible next steps were {} in one run and {} in another",
         depth_, listed_steps(level.offered), listed_steps(offered)));
     return std::nullopt;
   }
-  Level level = level_behind(offered);
+  Level level = next_level(offered);
   if (level.to_try.empty() || depth_ == max_steps) {
     drop_ = level.to_try.empty() ? Drop::seen : Drop::too_long;
     return std::nullopt;
@@ -79,7 +79,7 @@ void OrderTree::note(const StepOutcome& outcome) {
   Level& level = levels_[depth_++];
   if (level.outcome) {
     if (level.outcome->digest == outcome.digest) return;
-    return differ(fmt::format(
+    return note_nondeterminism(fmt::format(
         "by step {}, `{}`, the nodes had behaved differently in two runs of the same order", depth_,
         to_text(level.taken)));
   }
@@ -89,7 +89,7 @@ void OrderTree::note(const StepOutcome& outcome) {
   find_races(depth_ - 1);
 }
 
-void OrderTree::differ(std::string what) {
+void OrderTree::note_nondeterminism(std::string what) {
   drop_ = Drop::differs;
   difference_ = std::move(what);
 }
@@ -97,7 +97,7 @@ void OrderTree::differ(std::string what) {
 // Two steps race when they do not commute and nothing else puts the one before the other.
 void OrderTree::find_races(std::size_t second) {
   Level& level = levels_[second];
-  const OrderStep step = level.taken.whole();
+  const OrderStep step = level.taken.without_crash();
   level.before.reset();
   const auto put_behind = [&](std::size_t first) {
     level.before |= levels_[first].before;
@@ -110,7 +110,8 @@ void OrderTree::find_races(std::size_t second) {
     const Level& earlier = levels_[first];
     if (level.before[first] || commute(*earlier.outcome, *level.outcome)) continue;
     // A rest comes when nothing else can, and messages of one name keep their order.
-    const bool is_fixed = earlier.taken.whole() == step || step.kind == OrderStep::Kind::rest ||
+    const bool is_fixed = earlier.taken.without_crash() == step ||
+                          step.kind == OrderStep::Kind::rest ||
                           earlier.taken.kind == OrderStep::Kind::rest;
     if (!is_fixed) racing.push_back(first);
     put_behind(first);
@@ -128,7 +129,7 @@ void OrderTree::reverse(std::size_t first, std::size_t second) {
     const bool can_open = (levels_[i].before & without).none();
     without.set(i);
     if (!can_open) continue;
-    opening = levels_[i].taken.whole();
+    opening = levels_[i].taken.without_crash();
     if (std::ranges::count(level.to_try, *opening) > 0 ||
         std::ranges::count(level.asleep, *opening, &Sleeper::step) > 0) {
       return;
@@ -156,7 +157,7 @@ bool OrderTree::next() {
       return true;
     }
     if (level.to_try.empty()) continue;
-    level.asleep.push_back({level.taken.whole(), level.of_all});
+    level.asleep.push_back({level.taken.without_crash(), level.of_all});
     level.taken = level.to_try.back();
     level.to_try.pop_back();
     return true;

@@ -70,10 +70,10 @@ class OrderTree final : public sim::Chooser {
     std::bitset<max_steps> before;  // the steps that happen before it
   };
 
-  Level level_behind(std::span<const sim::OfferedStep> offered) const;
+  Level next_level(std::span<const sim::OfferedStep> offered) const;
   void find_races(std::size_t second);
   void reverse(std::size_t first, std::size_t second);
-  void differ(std::string what);
+  void note_nondeterminism(std::string what);
 
   OrderBounds bounds_;
   std::vector<Level> levels_;

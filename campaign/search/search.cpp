@@ -142,8 +142,8 @@ FaultChoice only(FaultFamily family, FaultChoice faults) {
 void add_simulation_options(const Experiment& experiment, VariantOptions& means) {
   means.shortest_run = std::chrono::seconds(1);
   means.shortest_storm = std::chrono::milliseconds(400);
-  const bool is_timed = may_check_by_time(experiment.plan, experiment.manifest);
-  means.takes_loads = !is_timed && experiment.plan.workload_script.empty();
+  const bool is_timed = may_have_deadlines(experiment.plan, experiment.manifest);
+  means.allows_load_changes = !is_timed && experiment.plan.workload_script.empty();
   const Options given = backend_options(experiment.plan, experiment.plan.backend);
   if (is_timed || given.has("latency_min_us") || given.has("latency_max_us")) return;
   means.slow_down = [](std::chrono::milliseconds latency, RunPlan& plan) {
@@ -162,7 +162,7 @@ SearchStrategy::SearchStrategy(const Runner& runner, SeedRange seeds, bool stops
       stops_at_failure_(stops_at_failure),
       random_(Random(seeds.first).fork("search")),
       next_seed_(seeds.first),
-      shares_(share_of_shortest_run(context_.means, plan_)),
+      shares_(share_of_shortest_run(context_.variant_options, plan_)),
       sightings_(context_.leader_event, context_.expected_events) {}
 
 std::vector<RunRequest> SearchStrategy::next_batch(Tally&) {
@@ -175,19 +175,19 @@ std::vector<RunRequest> SearchStrategy::next_batch(Tally&) {
     RunRequest& request = requests.emplace_back();
     request.seed = variant.seed;
     request.listener = &searched.notes;
-    if (!variant.is_seed_alone()) request.plan = plan_of(plan_, variant, context_.means);
+    if (!variant.is_plain_seed()) request.plan = plan_of(plan_, variant, context_.variant_options);
   }
   return requests;
 }
 
 RunVariant SearchStrategy::next_variant(std::size_t way_index, const Random& random) {
-  const VariantOptions& means = context_.means;
+  const VariantOptions& means = context_.variant_options;
   SearchTactic way = search_tactics[way_index];
   if (!means.slow_down) way.low = way.high = {};
   // Unchanged runs skip no seed, so they find what --seeds finds after as many of them.
   constexpr std::uint64_t apart = 1'000'000;
   const std::uint64_t seed = way_index == 0 ? next_seed_++ : seeds_.first + apart + made_;
-  return fresh_variant(plan_, way, seed, means, random);
+  return draw_run_variant(plan_, way, seed, means, random);
 }
 
 RunRole SearchStrategy::inspect(std::size_t index, Trial& trial) {
@@ -204,8 +204,9 @@ bool SearchStrategy::learn(std::size_t index, const RunResult&) {
   SearchedRun& searched = batch_[index];
   const RunNotes notes = searched.notes.take();
   sightings_.add(notes, searched.faults, searched.waits);
-  for (const Feature feature : behaviour_of(notes, searched.faults)) ++runs_by_feature_[feature];
-  shares_.note(searched.way, searched.work);
+  for (const Feature feature : coverage_features(notes, searched.faults))
+    ++runs_by_feature_[feature];
+  shares_.record_work(searched.way, searched.work);
   behaviours_.push_back(runs_by_feature_.size());
   nondeterminism_ = searched.nondeterminism;
   return !nondeterminism_;
@@ -220,15 +221,15 @@ RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantOp
   RunPlan plan = asked;
   plan.seed = variant.seed;
   if (variant.duration) plan.duration = std::min(plan.duration, *variant.duration);
-  if (variant.first && !plan.nemesis_options.has("first_ms")) {
-    plan.nemesis_options.set("first_ms", variant.first->count());
+  if (variant.first_fault && !plan.nemesis_options.has("first_ms")) {
+    plan.nemesis_options.set("first_ms", variant.first_fault->count());
   }
   plan.clients = crowded(plan.clients, variant.load, max_clients_of_crowds);
   plan.rate = rate_with(plan.rate, variant.load);
   if (!variant.faults.empty()) plan.fault_script = variant.faults;
   if (variant.latency) means.slow_down(*variant.latency, plan);
-  if (variant.latency || variant.first) plan.progress = milliseconds(0);
-  if (!variant.is_seed_alone()) {
+  if (variant.latency || variant.first_fault) plan.progress = milliseconds(0);
+  if (!variant.is_plain_seed()) {
     plan.limits.clear();
     plan.availability.clear();
     plan.challenge.clear();
@@ -236,18 +237,18 @@ RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantOp
   return plan;
 }
 
-RunVariant fresh_variant(const RunPlan& asked, const SearchTactic& way, std::uint64_t seed,
-                         const VariantOptions& means, Random random) {
+RunVariant draw_run_variant(const RunPlan& asked, const SearchTactic& way, std::uint64_t seed,
+                            const VariantOptions& means, Random random) {
   RunVariant variant;
   variant.seed = seed;
   const bool is_storm = way.injections > 0 && means.shortest_storm.count() > 0;
-  if (means.takes_loads) variant.load = way.load;
+  if (means.allows_load_changes) variant.load = way.load;
   if (way.length < 1) {
-    const double length = means.takes_loads ? way.length : way.thinned_length();
+    const double length = means.allows_load_changes ? way.length : way.thinned_length();
     variant.duration = std::max(std::chrono::floor<milliseconds>(asked.duration * length),
                                 is_storm ? means.shortest_storm : means.shortest_run);
     const milliseconds whole = std::min(*variant.duration, asked.duration);
-    variant.first = whole * 3 / 10;
+    variant.first_fault = whole * 3 / 10;
     if (is_storm) variant.faults = storm_of(way.injections, whole, means, random);
   }
   if (way.high.count() > 0) {
@@ -256,12 +257,12 @@ RunVariant fresh_variant(const RunPlan& asked, const SearchTactic& way, std::uin
   return variant;
 }
 
-double WorkShares::length_of(std::size_t way) const {
+double TacticScheduler::length_of(std::size_t way) const {
   return std::min(1.0, std::max(search_tactics[way].thinned_length(), shortest_));
 }
 
 // Before a way has had a run, that of the others for as long a one.
-double WorkShares::mean_work(std::size_t way) const {
+double TacticScheduler::mean_work(std::size_t way) const {
   if (accounts_[way].runs > 0) return accounts_[way].work / accounts_[way].runs;
   double work = 0, length = 0;
   for (std::size_t i = 0; i < accounts_.size(); ++i) {
@@ -271,7 +272,7 @@ double WorkShares::mean_work(std::size_t way) const {
   return length_of(way) * (length > 0 ? work / length : 1);
 }
 
-std::size_t WorkShares::next_by_share() const {
+std::size_t TacticScheduler::next_by_share() const {
   const auto done_at = [&](std::size_t way) {
     return (accounts_[way].work + (accounts_[way].under_way + 1) * mean_work(way)) /
            search_tactics[way].share;
@@ -283,7 +284,7 @@ std::size_t WorkShares::next_by_share() const {
   return best;
 }
 
-std::size_t WorkShares::next() {
+std::size_t TacticScheduler::next() {
   constexpr double longest_opening = 0.6;  // and every run has a cost besides its length
   const bool opens = opened_ < opening_tactics.size() &&
                      opening_length_ + length_of(opening_tactics[opened_]) <= longest_opening;
@@ -293,7 +294,7 @@ std::size_t WorkShares::next() {
   return way;
 }
 
-void WorkShares::note(std::size_t way, double work) {
+void TacticScheduler::record_work(std::size_t way, double work) {
   Account& own = accounts_[way];
   own.under_way -= 1;
   own.runs += 1;
@@ -307,7 +308,7 @@ SearchContext search_context(const Runner& runner) {
     return backend_cannot(backend, capability).empty();
   };
   SearchContext context;
-  VariantOptions& means = context.means;
+  VariantOptions& means = context.variant_options;
   context.leader_event = experiment.manifest.leader_event;
   context.expected_events = events_of(read_rules(experiment.manifest, plan));
   std::vector<NodeName> nodes;

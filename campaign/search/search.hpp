@@ -65,16 +65,16 @@ inline constexpr std::array<SearchTactic, 9> search_tactics = {{
 inline constexpr std::array<std::size_t, 5> opening_tactics = {1, 2, 3, 2, 4};
 
 // Schedules the tactics so that each gets its share of the work.
-class WorkShares {
+class TacticScheduler {
  public:
   // No run is shorter than the fraction `shortest` of the plan's duration.
-  explicit WorkShares(double shortest = 0) : shortest_(shortest) {}
+  explicit TacticScheduler(double shortest = 0) : shortest_(shortest) {}
 
-  // Returns the index of the next run's tactic. The run is charged the average until `note` is
-  // called.
+  // Returns the index of the next run's tactic. The run is charged the average until `record_work`
+  // is called.
   std::size_t next();
   // Records the work, which must be positive, of a finished run of that tactic.
-  void note(std::size_t way, double work);
+  void record_work(std::size_t way, double work);
 
  private:
   struct Account {
@@ -96,14 +96,14 @@ class WorkShares {
 // be reproduced, shrunk and explained.
 struct RunVariant {
   std::uint64_t seed = 0;
-  std::optional<std::chrono::milliseconds> duration;  // set if it is shorter than the plan's
-  std::optional<std::chrono::milliseconds> latency;   // the maximum message latency
-  std::optional<std::chrono::milliseconds> first;     // roughly when the first fault starts
+  std::optional<std::chrono::milliseconds> duration;     // set if it is shorter than the plan's
+  std::optional<std::chrono::milliseconds> latency;      // the maximum message latency
+  std::optional<std::chrono::milliseconds> first_fault;  // roughly when the first fault starts
   std::vector<Options> faults;  // a nemesis script; if empty, faults are drawn from the seed
   double load = 1;              // as in SearchTactic
 
-  bool is_seed_alone() const {
-    return !duration && !latency && !first && faults.empty() && load == 1;
+  bool is_plain_seed() const {
+    return !duration && !latency && !first_fault && faults.empty() && load == 1;
   }
 };
 
@@ -111,7 +111,7 @@ struct RunVariant {
 struct VariantOptions {
   std::chrono::milliseconds shortest_run{5'000};  // shorter runs are not worth starting
   std::chrono::milliseconds shortest_storm{0};    // 0: nodes are too slow to start for storms
-  bool takes_loads = false;  // whether changing the load is cheap and invalidates no check
+  bool allows_load_changes = false;  // whether changing the load is cheap and invalidates no check
   // For each fault family of the plan, a function that draws a fault, complete except for its time.
   std::vector<std::function<FaultOrder(Random&)>> draw_by_family;
   // Sets the latency in a plan; empty if the network must not be changed.
@@ -123,12 +123,12 @@ struct VariantOptions {
 RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantOptions& means);
 
 // Draws a random variant of the plan according to the tactic.
-RunVariant fresh_variant(const RunPlan& asked, const SearchTactic& way, std::uint64_t seed,
-                         const VariantOptions& means, Random random);
+RunVariant draw_run_variant(const RunPlan& asked, const SearchTactic& way, std::uint64_t seed,
+                            const VariantOptions& means, Random random);
 
 // What a search knows about the system and may change in its runs.
 struct SearchContext {
-  VariantOptions means;
+  VariantOptions variant_options;
   std::string leader_event;  // the event that a new leader logs; may be empty
   // events that the system can log, to report those never seen
   std::vector<std::string> expected_events;
@@ -157,14 +157,14 @@ class SearchStrategy : public Strategy {
   // Returns the cumulative number of coverage features after each run.
   const std::vector<std::uint64_t>& behaviours() const { return behaviours_; }
   std::uint64_t seen_once() const;  // the number of features that exactly one run has shown
-  const Sightings& sightings() const { return sightings_; }
+  const EventCoverage& sightings() const { return sightings_; }
 
  private:
   // A run of the current batch, and what it has shown once it has ended.
   struct SearchedRun {
     std::size_t way = 0;  // its index in `search_tactics`
     std::vector<FaultRecord> faults;
-    NoteTaker notes;
+    CoverageRecorder notes;
     std::vector<std::pair<Time, Time>> waits;
     double work = 1;  // its cost, in a unit that does not depend on real time
     std::optional<NondeterministicNode> nondeterminism;
@@ -179,9 +179,9 @@ class SearchStrategy : public Strategy {
   Random random_;
   std::uint64_t next_seed_;
   std::uint64_t made_ = 0;
-  WorkShares shares_;
+  TacticScheduler shares_;
   std::unordered_map<Feature, std::uint64_t> runs_by_feature_;
-  Sightings sightings_;
+  EventCoverage sightings_;
   std::vector<SearchedRun> batch_;
   std::vector<std::uint64_t> behaviours_;
   std::optional<NondeterministicNode> nondeterminism_;

@@ -146,7 +146,7 @@ std::optional<Time> time_of_hang(const Trial& trial) {
   for (const Operation& operation : history.operations()) {
     const std::string_view error = operation.error ? *operation.error : std::string_view();
     if (!operation.complete_time || transport_failure_of(error)) continue;
-    if (error_word(error) == cut_off_word) continue;
+    if (error_prefix(error) == cut_off_word) continue;
     responded[operation.node] = std::max(responded[operation.node], *operation.complete_time);
     if (operation.outcome == Outcome::ok) served = std::max(served, *operation.complete_time);
   }

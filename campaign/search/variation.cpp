@@ -58,7 +58,7 @@ PlanVariation::PlanVariation(RunPlan asked, PlanSource source, Experiment resolv
       default_(std::move(resolved)),
       varies_faults_(!asked_.has_given_faults && asked_.faults.empty() && !is_scripted(asked_)) {
   if (varies_faults_) find_groups();
-  if (is_open(&RunPlan::workload) && asked_.workload.empty()) find_workloads();
+  if (is_unspecified(&RunPlan::workload) && asked_.workload.empty()) find_workloads();
 }
 
 // A system may serve a workload without promising what its checker looks for.
@@ -143,7 +143,7 @@ std::optional<int> PlanVariation::fixed_speed() const {
   const RunPlan& plan = default_.plan;
   // Limits and challenges are about latencies, which include CPU time.
   const bool measures_time = !plan.limits.empty() || !plan.availability.empty() ||
-                             !plan.challenge.empty() || may_check_by_time(plan, default_.manifest);
+                             !plan.challenge.empty() || may_have_deadlines(plan, default_.manifest);
   const bool can_be_fast = traits_of(plan.backend).runs_in_namespaces &&
                            backend_cannot(plan.backend, Capability::stall).empty();
   if (can_be_fast && !measures_time && !backend_options(plan, plan.backend).has("speed")) {
@@ -195,7 +195,7 @@ RunPlan PlanVariation::smoke_test(std::uint64_t seed) const {
   plan.has_given_faults = true;
   plan.duration = std::min(plan.duration, length);
   set_nodes(plan, light_nodes);
-  if (!has_own_load() && is_open(&RunPlan::rate)) set_rate(plan, 100);
+  if (!has_own_load() && is_unspecified(&RunPlan::rate)) set_rate(plan, 100);
   const TargetManifest& manifest = default_.manifest;
   for (const VariedOption& option : manifest.varied) {
     const Value& value = manifest.options.entries().at(option.name).value;
@@ -241,7 +241,7 @@ bool PlanVariation::is_slow_to_start() const {
 RunPlan PlanVariation::speed_test(std::uint64_t seed, int speed, bool has_stalls) const {
   RunPlan plan = smoke_test(seed);
   plan.duration *= std::min(speed, 4);
-  if (speed > 1 && !has_own_load() && is_open(&RunPlan::rate)) set_rate(plan, light_rate);
+  if (speed > 1 && !has_own_load() && is_unspecified(&RunPlan::rate)) set_rate(plan, light_rate);
   if (speed > 1) own_backend_options(plan).set("speed", speed);
   if (!has_stalls) return plan;
   Options& step = plan.fault_script.emplace_back("", "nemesis.script");
@@ -263,8 +263,8 @@ RunPlan PlanVariation::with_other_faults(std::uint64_t seed) {
 // Now and then an application gets a run that is long enough for nemesis/long_faults.hpp.
 std::optional<RunPlan> PlanVariation::with_long_faults(std::uint64_t seed) {
   constexpr milliseconds full_run{120'000}, short_run{24'000};
-  if (!is_application(default_.manifest) || !is_open(&RunPlan::duration) || is_scripted(asked_) ||
-      max_duration_ * 2 < short_run || application_plans_++ % 16 != 1) {
+  if (!is_application(default_.manifest) || !is_unspecified(&RunPlan::duration) ||
+      is_scripted(asked_) || max_duration_ * 2 < short_run || application_plans_++ % 16 != 1) {
     return std::nullopt;
   }
   RunPlan plan = seeded(seed);
@@ -278,7 +278,7 @@ std::optional<RunPlan> PlanVariation::with_long_faults(std::uint64_t seed) {
 std::optional<RunPlan> PlanVariation::with_long_partition(std::uint64_t seed) {
   const milliseconds deadline = default_.manifest.progress.fixed;
   if (deadline.count() == 0 || !default_.plan.has_own_manifest() || !has_group("partition") ||
-      is_application(default_.manifest) || !is_open(&RunPlan::duration) ||
+      is_application(default_.manifest) || !is_unspecified(&RunPlan::duration) ||
       asked_.nemesis_options.has("duration_ms") || progress_plans_++ % 16 != 3) {
     return std::nullopt;
   }
@@ -319,7 +319,7 @@ RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
   if (tests_isolation) {
     const std::string& name = plans_ % 9 == 7 ? isolation.back() : isolation.front();
     try_change(plan, [&](RunPlan& changed) { set_workload(changed, name); });
-    if (!has_own_load() && is_open(&RunPlan::rate)) set_rate(plan, 300);
+    if (!has_own_load() && is_unspecified(&RunPlan::rate)) set_rate(plan, 300);
     plan.has_given_faults = true;
     return resolved(std::move(plan));
   }
@@ -337,20 +337,21 @@ RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
 // Whether timing is checked depends on the workload, so it is decided for each plan.
 void PlanVariation::set_clock_speed(RunPlan& plan) const {
   if (speed_ == 1 || backend_options(plan, plan.backend).has("speed")) return;
-  if (may_check_by_time(resolved(plan), default_.manifest)) {
-    if (is_open(&RunPlan::duration) && asked_.fault_script.empty()) {
+  if (may_have_deadlines(resolved(plan), default_.manifest)) {
+    if (is_unspecified(&RunPlan::duration) && asked_.fault_script.empty()) {
       plan.duration = std::min(plan.duration, max_duration_);
     }
     return;
   }
-  const bool is_loaded = is_open(&RunPlan::rate) && plan.rate > light_rate;
+  const bool is_loaded = is_unspecified(&RunPlan::rate) && plan.rate > light_rate;
   const int speed = is_loaded ? speed_ * light_rate / plan.rate : speed_;
   if (speed > 1) own_backend_options(plan).set("speed", speed);
 }
 
 void PlanVariation::set_nodes(RunPlan& plan, int nodes) const {
   // A scripted step may name a node, and given hosts or services fix their number.
-  if (!is_open(&RunPlan::nodes) || default_.machines.machines || !asked_.fault_script.empty())
+  if (!is_unspecified(&RunPlan::nodes) || default_.machines.machines ||
+      !asked_.fault_script.empty())
     return;
   try_change(plan, [&](RunPlan& changed) {
     changed.nodes = nodes;
@@ -361,7 +362,7 @@ void PlanVariation::set_nodes(RunPlan& plan, int nodes) const {
 void PlanVariation::vary_size(RunPlan& plan, bool is_light, Random random) const {
   using std::chrono::seconds;
   set_nodes(plan, is_light ? light_nodes : random.pick(std::vector{3, 3, 4, 5, 5}));
-  if (!is_open(&RunPlan::duration) || !asked_.fault_script.empty()) return;
+  if (!is_unspecified(&RunPlan::duration) || !asked_.fault_script.empty()) return;
   const seconds length(
       random.pick(is_light ? std::vector{8, 10, 12} : std::vector{10, 15, 20, 20}));
   // A slow system gets time for a few restarts, and a run that is worth its start.
@@ -382,11 +383,11 @@ void PlanVariation::vary_load(RunPlan& plan, bool is_light, Random random) const
   }
   if (has_own_load()) return;
   // Requests take most of the CPU, but snapshots and full queues need many of them.
-  if (is_open(&RunPlan::rate)) {
+  if (is_unspecified(&RunPlan::rate)) {
     set_rate(plan, random.pick(is_light ? std::vector{15, 20, 30}
                                         : std::vector{30, 50, 50, 100, 100, 250}));
   }
-  if (is_open(&RunPlan::clients)) {
+  if (is_unspecified(&RunPlan::clients)) {
     const int clients = is_light ? std::max(light_nodes, resolved(plan).nodes)
                                  : random.pick(std::vector{6, 10, 10, 20});
     try_change(plan, [&](RunPlan& changed) { changed.clients = clients; });

@@ -84,7 +84,7 @@ class PlanVariation final : public FaultVariation {
 
  private:
   // Returns whether the user left this setting unspecified.
-  bool is_open(PlanMember setting) const { return !asked_.is_given(setting); }
+  bool is_unspecified(PlanMember setting) const { return !asked_.is_given(setting); }
   RunPlan resolved(RunPlan plan) const;
   RunPlan seeded(std::uint64_t seed) const;
   // Applies the change if the plan can still be run with it.

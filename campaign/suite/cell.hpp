@@ -20,11 +20,11 @@
 namespace faultrig {
 
 // The minimum activity that a run needs in order to pass; 0 means no minimum.
-struct Floors {
+struct MinActivity {
   std::uint64_t operations = 0;            // successful operations
   std::uint64_t faults = 0;                // faults that took effect
   std::uint64_t updates_under_faults = 0;  // updates that succeeded while a fault was active
-  friend bool operator==(const Floors&, const Floors&) = default;
+  friend bool operator==(const MinActivity&, const MinActivity&) = default;
 };
 
 // The result that a suite expects of a cell.
@@ -33,7 +33,7 @@ struct Expectation {
   std::string anomaly;      // a part of the expected anomaly's name; empty: any
   std::string quarantine;   // if not empty, why the cell's result cannot fail the suite
   std::string until;        // last day of the quarantine, "2027-03-01"; empty: without end
-  Floors floors;
+  MinActivity min_activity;
   std::uint64_t attempts = 1;  // seeds that are tried until one shows the anomaly
   friend bool operator==(const Expectation&, const Expectation&) = default;
 };
@@ -71,8 +71,8 @@ std::uint64_t fresh_seed(std::uint64_t suite_seed, std::string_view id);
 struct PlannedCell {
   Cell cell;
   std::uint64_t seed = 0;
-  BackendTraits backend = {};         // as resolved
-  std::chrono::milliseconds usual{};  // the minimum duration of its run; 0 for a simulation
+  BackendTraits backend = {};                // as resolved
+  std::chrono::milliseconds min_duration{};  // the minimum duration of its run; 0 for a simulation
   // `faultrig run` with the flags of the cell, except for --seed and --runs.
   std::shared_ptr<const std::vector<std::string>> command = {};
   // Null unless forked workers can execute the run, which is much faster than the command.

@@ -42,7 +42,7 @@ std::chrono::duration<double> time_taken(const fs::path& run) {
 }
 
 std::string image_of(const fs::path& run) {
-  return run.empty() ? "" : stored_value(run / "machine.json").string_or("image", "");
+  return run.empty() ? "" : read_optional_json(run / "machine.json").string_or("image", "");
 }
 
 // Commands as somebody would type them: the program by the name it is known by.
@@ -92,7 +92,7 @@ CellResult cell_result_with(const PlannedCell& cell, const RunResult& run,
     const std::string& error = run.environment_error;
     result.headline = shortened_text(error.substr(0, error.find('\n')), max_headline_size);
   }
-  if (violates_plan_guarantee(result)) {
+  if (misses_plan_expectation(result)) {
     result.headline = "the plan expects a different verdict than the run had";
   }
   return result;
@@ -128,7 +128,7 @@ bool shows(const CellResult& result, const std::string& anomaly) {
   });
 }
 
-std::string below_floor(const CellResult& result, const Floors& floors) {
+std::string below_floor(const CellResult& result, const MinActivity& floors) {
   const auto words = [](std::uint64_t is, std::uint64_t least, const char* what) {
     return fmt::format("only {} {}, but at least {} are required", is, what, least);
   };
@@ -150,27 +150,27 @@ void assess_anomaly(CellResult& result, const Expectation& expectation) {
   const std::string found =
       result.findings.empty() ? "an anomaly" : fmt::format("{}", fmt::join(result.findings, ", "));
   if (!expectation.is_anomaly) {
-    result.standing = Standing::anomaly;
+    result.status = CellStatus::anomaly;
     result.reason = result.headline.empty() ? found : result.headline;
   } else if (expectation.anomaly.empty() || shows(result, expectation.anomaly)) {
-    result.standing = Standing::expected;
+    result.status = CellStatus::expected;
     result.reason = found + ", as expected";
   } else {
-    result.standing = Standing::anomaly;
+    result.status = CellStatus::anomaly;
     result.reason = fmt::format("expected `{}`, but found {}", expectation.anomaly, found);
   }
 }
 
 void assess_valid(CellResult& result, const Expectation& expectation) {
   if (expectation.is_anomaly) {
-    result.standing = Standing::missing_anomaly;
+    result.status = CellStatus::missing_anomaly;
     result.reason = fmt::format(
         "expected {}, but the run is valid",
         expectation.anomaly.empty() ? std::string("an anomaly") : "`" + expectation.anomaly + "`");
     return;
   }
-  result.reason = below_floor(result, expectation.floors);
-  result.standing = result.reason.empty() ? Standing::passed : Standing::too_little;
+  result.reason = below_floor(result, expectation.min_activity);
+  result.status = result.reason.empty() ? CellStatus::passed : CellStatus::insufficient_activity;
 }
 
 bool ended_with(const CellResult& result, ExitCode code) {
@@ -182,25 +182,25 @@ void assess_other(CellResult& result) {
   const bool is_refusal =
       ended_with(result, ExitCode::environment) || ended_with(result, ExitCode::usage);
   const bool is_crash = result.exit_code > by_signal || result.exit_code < 0;
-  result.standing = is_refusal                                  ? Standing::environment
-                    : ended_with(result, ExitCode::interrupted) ? Standing::not_run
-                    : is_crash                                  ? Standing::crashed
-                                                                : Standing::unknown;
+  result.status = is_refusal                                  ? CellStatus::environment
+                  : ended_with(result, ExitCode::interrupted) ? CellStatus::not_run
+                  : is_crash                                  ? CellStatus::crashed
+                                                              : CellStatus::unknown;
   result.reason =
       result.headline.empty() ? fmt::format("exit code {}", result.exit_code) : result.headline;
 }
 
 void apply_quarantine(CellResult& result, const Expectation& expectation, std::string_view today) {
-  if (expectation.quarantine.empty() || is_good_news(result.standing)) return;
-  if (result.standing == Standing::not_run) return;
+  if (expectation.quarantine.empty() || is_passing_status(result.status)) return;
+  if (result.status == CellStatus::not_run) return;
   if (!expectation.until.empty() && today > expectation.until) {
     result.reason += fmt::format(" (the quarantine ended on {})", expectation.until);
     return;
   }
-  result.reason = fmt::format("{}: {} (quarantine: {}{})", to_string(result.standing),
-                              result.reason, expectation.quarantine,
+  result.reason = fmt::format("{}: {} (quarantine: {}{})", to_string(result.status), result.reason,
+                              expectation.quarantine,
                               expectation.until.empty() ? "" : ", until " + expectation.until);
-  result.standing = Standing::quarantined;
+  result.status = CellStatus::quarantined;
 }
 
 }  // namespace
@@ -238,7 +238,7 @@ CellResult read_cell_run(const PlannedCell& cell, const fs::path& runs, const En
   return result;
 }
 
-std::optional<CellResult> finished_before(const PlannedCell& cell, const fs::path& runs) {
+std::optional<CellResult> recover_cell_result(const PlannedCell& cell, const fs::path& runs) {
   const fs::path folder = latest_run(runs);
   const std::optional<RunResult> run = result_in(folder);
   // run.json is what a run writes last.
@@ -253,7 +253,7 @@ std::optional<CellResult> finished_before(const PlannedCell& cell, const fs::pat
   return result;
 }
 
-bool violates_plan_guarantee(const CellResult& result) {
+bool misses_plan_expectation(const CellResult& result) {
   return result.verdict == Validity::valid && ended_with(result, ExitCode::unknown);
 }
 
@@ -264,7 +264,7 @@ void assess(CellResult& result, const Expectation& expectation, std::string_view
     assess_anomaly(result, expectation);
     const std::string& first = result.findings.empty() ? result.headline : result.findings.front();
     result.fingerprint = fmt::format("{} {}: {}", result.target, result.workload, first);
-  } else if (result.exit_code == 0 || (expectation.is_anomaly && violates_plan_guarantee(result))) {
+  } else if (result.exit_code == 0 || (expectation.is_anomaly && misses_plan_expectation(result))) {
     assess_valid(result, expectation);
   } else {
     assess_other(result);

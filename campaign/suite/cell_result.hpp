@@ -30,11 +30,11 @@ CellResult read_cell_run(const PlannedCell& cell, const std::filesystem::path& r
 
 // Returns the result of a run that had finished before the suite was killed, or nothing if the cell
 // must run again.
-std::optional<CellResult> finished_before(const PlannedCell& cell,
-                                          const std::filesystem::path& runs);
+std::optional<CellResult> recover_cell_result(const PlannedCell& cell,
+                                              const std::filesystem::path& runs);
 
 // Returns whether the run is valid although its plan expects another verdict.
-bool violates_plan_guarantee(const CellResult& result);
+bool misses_plan_expectation(const CellResult& result);
 
 // Compares a run with the expectation, and sets the result's `standing`, `reason` and
 // `fingerprint`. The suite's expectation overrides the plan's. `today`, such as "2027-03-01", is

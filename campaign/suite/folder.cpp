@@ -122,7 +122,7 @@ std::optional<SuiteFolder> SuiteFolder::resume(const fs::path& root, const std::
     SuiteFolder folder(path, stored, std::move(*lock));
     for (std::size_t i = 1; i < lines.size(); ++i) {
       CellResult result = cell_result_from(lines[i], (path / journal_name).string());
-      if (result.standing != Standing::environment) {
+      if (result.status != CellStatus::environment) {
         folder.finished_[result.id] = std::move(result);
       }
     }
@@ -156,12 +156,12 @@ fs::path SuiteFolder::make_runs_of(const std::string& id) const {
   return folder;
 }
 
-fs::path SuiteFolder::next_copy() {
+fs::path SuiteFolder::next_worker_stem() {
   make_folders(path_ / cells_name);
   return path_ / cells_name / fmt::format("{}{}", copy_prefix, ++copies_);
 }
 
-bool SuiteFolder::take_example(const std::string& problem, int most) const {
+bool SuiteFolder::claim_example_slot(const std::string& problem, int most) const {
   const std::string name =
       fmt::format("{}example-{:016x}", copy_prefix, stable_hash(std::string_view(problem)));
   for (int i = 1; i <= most; ++i) {
@@ -179,12 +179,12 @@ std::vector<fs::path> SuiteFolder::results_left_behind() const {
   return files;
 }
 
-void SuiteFolder::forget_what_copies_left() const {
+void SuiteFolder::remove_worker_files() const {
   std::error_code ignored;
   for (const fs::path& file : files_of_copies(path_)) fs::remove(file, ignored);
 }
 
-bool SuiteFolder::has_room() const {
+bool SuiteFolder::has_disk_space() const {
   std::error_code unknown;
   const fs::space_info disk = fs::space(path_, unknown);
   return unknown || disk.available >= largest_run;
@@ -197,7 +197,7 @@ void SuiteFolder::add(const CellResult& result) {
 
 void SuiteFolder::close() {
   journal_.reset();
-  forget_what_copies_left();
+  remove_worker_files();
   std::error_code ignored;
   fs::remove(path_ / journal_name, ignored);
   fs::remove(path_ / cells_name, ignored);  // when it is empty
@@ -211,14 +211,14 @@ std::vector<fs::path> finished_folders(const fs::path& root, const std::string& 
   return folders;
 }
 
-bool may_go_on(const fs::path& folder) {
+bool is_resumable_suite(const fs::path& folder) {
   std::error_code none;
   return fs::exists(folder / journal_name, none);
 }
 
 bool is_unfinished(const fs::path& folder) {
   std::error_code none;
-  return may_go_on(folder) && !fs::exists(folder / "suite.json", none);
+  return is_resumable_suite(folder) && !fs::exists(folder / "suite.json", none);
 }
 
 }  // namespace faultrig

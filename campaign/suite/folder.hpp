@@ -60,15 +60,15 @@ class SuiteFolder {
   // Returns the same folder, and creates it if necessary.
   std::filesystem::path make_runs_of(const std::string& id) const;
   // Returns the path, without an extension, for the files of the next simulation worker.
-  std::filesystem::path next_copy();
+  std::filesystem::path next_worker_stem();
   // Claims one of `most` slots for keeping a run folder as an example of `problem`. Returns false
   // if none is left. All workers share the slots, which are never released.
-  bool take_example(const std::string& problem, int most) const;
+  bool claim_example_slot(const std::string& problem, int most) const;
   // Returns the result files that the workers of a killed suite left behind.
   std::vector<std::filesystem::path> results_left_behind() const;
-  void forget_what_copies_left() const;
+  void remove_worker_files() const;
   // Returns whether the disk has space for the run folder of a failed cell.
-  bool has_room() const;
+  bool has_disk_space() const;
   // Appends a result to the journal immediately.
   void add(const CellResult& result);
   // Marks the suite as finished, so that it cannot be resumed. Call it once suite.json is written.
@@ -90,7 +90,7 @@ class SuiteFolder {
 std::vector<std::filesystem::path> finished_folders(const std::filesystem::path& root,
                                                     const std::string& name);
 // Returns whether the folder has a journal from which --resume can continue.
-bool may_go_on(const std::filesystem::path& folder);
+bool is_resumable_suite(const std::filesystem::path& folder);
 // Returns whether the folder belongs to a suite that was killed before it wrote its results.
 bool is_unfinished(const std::filesystem::path& folder);
 

@@ -77,7 +77,7 @@ std::string new_regression_seeds(std::string_view toml, const std::string& file,
   std::set<KeptSeed> known(kept.begin(), kept.end());
   std::string text;
   for (const CellResult& cell : results.cells) {
-    if (cell.standing != Standing::anomaly || !traits_of(cell.backend).is_deterministic) continue;
+    if (cell.status != CellStatus::anomaly || !traits_of(cell.backend).is_deterministic) continue;
     KeptSeed seed{without_seed(cell.id), std::stoull(cell.seed), cell.image};
     if (!known.insert(seed).second) continue;
     const bool is_long = seed.seed > static_cast<std::uint64_t>(INT64_MAX);

@@ -22,23 +22,23 @@ CellResult not_run(const Cell& cell, const std::string& reason) {
   return result;
 }
 
-bool stops_a_build(Standing standing, const Gate& gate) {
+bool stops_a_build(CellStatus standing, const Gate& gate) {
   switch (standing) {
-    case Standing::passed:
-    case Standing::expected:
-    case Standing::quarantined:
+    case CellStatus::passed:
+    case CellStatus::expected:
+    case CellStatus::quarantined:
       return false;
-    case Standing::not_run:
+    case CellStatus::not_run:
       return !gate.not_run_passes;
-    case Standing::unknown:
+    case CellStatus::unknown:
       return !gate.unknown_passes;
-    case Standing::missing_anomaly:
+    case CellStatus::missing_anomaly:
       return !gate.missing_anomaly_passes;
-    case Standing::environment:
+    case CellStatus::environment:
       return !gate.environment_passes;
-    case Standing::too_little:
-    case Standing::crashed:
-    case Standing::anomaly:
+    case CellStatus::insufficient_activity:
+    case CellStatus::crashed:
+    case CellStatus::anomaly:
       return true;
   }
   return true;
@@ -48,27 +48,27 @@ ExitCode gated_code(const SuiteResults& results) {
   // Some shards get none of few cells.
   if (results.cells.empty())
     return results.shards.empty() ? ExitCode::nothing_selected : ExitCode::valid;
-  const Standing worst = gated_standing(results);
-  const bool is_whole = results.interrupted.empty() || count_of(results, Standing::not_run) == 0;
-  if (!is_whole && worst != Standing::anomaly) return ExitCode::interrupted;
+  const CellStatus worst = gate_status(results);
+  const bool is_whole = results.interrupted.empty() || count_of(results, CellStatus::not_run) == 0;
+  if (!is_whole && worst != CellStatus::anomaly) return ExitCode::interrupted;
   switch (worst) {
-    case Standing::passed:
-    case Standing::expected:
-    case Standing::quarantined: {
+    case CellStatus::passed:
+    case CellStatus::expected:
+    case CellStatus::quarantined: {
       // Where nothing at all was run, nothing is known.
-      const bool ran = count_of(results, Standing::not_run) < results.cells.size();
+      const bool ran = count_of(results, CellStatus::not_run) < results.cells.size();
       return ran ? ExitCode::valid : ExitCode::unknown;
     }
-    case Standing::not_run:
-    case Standing::unknown:
-    case Standing::too_little:
-    case Standing::missing_anomaly:
+    case CellStatus::not_run:
+    case CellStatus::unknown:
+    case CellStatus::insufficient_activity:
+    case CellStatus::missing_anomaly:
       return ExitCode::unknown;
-    case Standing::environment:
+    case CellStatus::environment:
       return ExitCode::environment;
-    case Standing::crashed:
+    case CellStatus::crashed:
       return ExitCode::internal;
-    case Standing::anomaly:
+    case CellStatus::anomaly:
       return ExitCode::anomaly;
   }
   return ExitCode::internal;
@@ -93,8 +93,8 @@ void refuse_others(const SuiteResults& a, const SuiteResults& b, const std::stri
 // it.
 bool tells_more(const CellResult& a, const CellResult& b) {
   const auto key = [](const CellResult& cell) {
-    const bool was_run = cell.standing != Standing::not_run;
-    return std::tuple(!was_run, -static_cast<int>(cell.standing), cell.story.size(), cell.seconds,
+    const bool was_run = cell.status != CellStatus::not_run;
+    return std::tuple(!was_run, -static_cast<int>(cell.status), cell.story.size(), cell.seconds,
                       std::tie(cell.seed, cell.reason, cell.page, cell.operations));
   };
   return key(a) < key(b);
@@ -106,7 +106,7 @@ void keep_one_a_cell(std::vector<CellResult>& cells) {
   order.reserve(cells.size());
   for (CellResult& cell : cells) order.push_back(&cell);
   std::sort(order.begin(), order.end(), [](const CellResult* a, const CellResult* b) {
-    if (a->id != b->id) return comes_before(a->id, b->id);
+    if (a->id != b->id) return cell_id_less(a->id, b->id);
     return tells_more(*a, *b);
   });
   const auto end =
@@ -149,22 +149,23 @@ SuiteResults results_of(const Suite& suite, const SuiteFolder& folder,
   }
   results.interrupted = interruption;
   std::sort(results.cells.begin(), results.cells.end(),
-            [](const CellResult& a, const CellResult& b) { return comes_before(a.id, b.id); });
+            [](const CellResult& a, const CellResult& b) { return cell_id_less(a.id, b.id); });
   results.exit_code = exit_code_of(results);
   return results;
 }
 
-Standing gated_standing(const SuiteResults& results) {
-  Standing worst = Standing::passed;
+CellStatus gate_status(const SuiteResults& results) {
+  CellStatus worst = CellStatus::passed;
   for (const CellResult& cell : results.cells) {
-    if (stops_a_build(cell.standing, results.gate)) worst = std::max(worst, cell.standing);
+    if (stops_a_build(cell.status, results.gate)) worst = std::max(worst, cell.status);
   }
   return worst;
 }
 
 int exit_code_of(const SuiteResults& results) { return static_cast<int>(gated_code(results)); }
 
-void refuse_unlike(const std::vector<SuiteResults>& parts, const std::vector<std::string>& names) {
+void require_mergeable(const std::vector<SuiteResults>& parts,
+                       const std::vector<std::string>& names) {
   for (std::size_t i = 1; i < parts.size(); ++i) {
     refuse_others(parts.front(), parts[i], names.front(), names[i]);
   }
@@ -203,7 +204,7 @@ std::vector<std::string> missing_shards(const SuiteResults& results) {
   std::map<Cut, std::set<std::uint64_t>> present;
   for (const std::string& text : results.shards) {
     const Shard shard = parse_shard(text);
-    present[{shard.way, shard.of}].insert(shard.number);
+    present[{shard.way, shard.shard_count}].insert(shard.number);
   }
   std::vector<std::string> missing;
   for (const auto& [cut, numbers] : present) {

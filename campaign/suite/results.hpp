@@ -17,7 +17,7 @@ SuiteResults results_of(const Suite& suite, const SuiteFolder& folder,
                         const std::vector<Cell>& cells, const std::string& interruption);
 
 // Returns the worst status among the cells that fail the gate, or `passed` if none does.
-Standing gated_standing(const SuiteResults& results);
+CellStatus gate_status(const SuiteResults& results);
 
 // Returns the suite's exit code (experiment/exit_code.hpp). A suite in which no cell ran is
 // unknown.
@@ -25,10 +25,11 @@ int exit_code_of(const SuiteResults& results);
 
 // Throws UsageError if the parts come from different suites, selections or releases. `names` are
 // their file names, for the message.
-void refuse_unlike(const std::vector<SuiteResults>& parts, const std::vector<std::string>& names);
+void require_mergeable(const std::vector<SuiteResults>& parts,
+                       const std::vector<std::string>& names);
 
-// Merges the results of shards. Requires at least one part, and that `refuse_unlike` accepts them.
-// A cell in several parts keeps its worst result, and any result replaces "not run". Order,
+// Merges the results of shards. Requires at least one part, and that `require_mergeable` accepts
+// them. A cell in several parts keeps its worst result, and any result replaces "not run". Order,
 // grouping and duplicates make no difference. Cost: O(n log n) in the cells.
 SuiteResults merged(std::vector<SuiteResults> parts);
 

@@ -40,7 +40,7 @@ SuiteRun::SuiteRun(SuiteFolder& folder, const std::vector<PlannedCell>& cells,
 }
 
 void SuiteRun::run() {
-  take_left_behind();
+  recover_results();
   waiting_.resize(cells_.size());
   std::iota(waiting_.rbegin(), waiting_.rend(), std::size_t{0});
   try {
@@ -71,9 +71,9 @@ void SuiteRun::run() {
 
 void SuiteRun::stop_all() {
   is_stopping_ = true;
-  call_back_simulations();
+  requeue_simulations();
   for (auto& [number, started] : started_) started.is_stopped = true;
-  processes_.ask_all_to_end();
+  processes_.terminate_all();
 }
 
 void SuiteRun::stop_if_asked() {
@@ -84,7 +84,7 @@ void SuiteRun::stop_if_asked() {
 
 bool SuiteRun::has_time_for(const PlannedCell& cell) const {
   if (!options_.deadline || cell.backend.is_simulated) return true;
-  return machine_time() + cell.usual + to_start_and_heal <= *options_.deadline;
+  return machine_time() + cell.min_duration + to_start_and_heal <= *options_.deadline;
 }
 
 unsigned SuiteRun::free_cores() const {
@@ -109,8 +109,8 @@ bool SuiteRun::is_live_running() const {
 
 void SuiteRun::start_what_fits() {
   for (std::size_t place = waiting_.size(); free_cores() > 0;) {
-    if (has_work_for_copy(place)) {
-      start_copy();
+    if (needs_another_worker(place)) {
+      start_worker();
       continue;
     }
     if (place == 0) return;
@@ -119,7 +119,7 @@ void SuiteRun::start_what_fits() {
     const bool is_wanted = !folder_.finished().contains(cell.cell.id) && has_time_for(cell);
     if (is_wanted && !fits(cell)) {
       if (is_live_running()) continue;
-      call_back_simulations();  // it is next, once they have made room
+      requeue_simulations();  // it is next, once they have made room
       return;
     }
     const bool is_simulated = is_simulated_here(number);
@@ -145,7 +145,7 @@ PlannedCell SuiteRun::next_try(std::size_t number) const {
 bool SuiteRun::begin(std::size_t number) {
   if (++tries_[number].started > 1 || !folder_.is_resumed()) return true;
   const PlannedCell cell = next_try(number);
-  auto result = finished_before(cell, folder_.runs_of(cell.cell.id));
+  auto result = recover_cell_result(cell, folder_.runs_of(cell.cell.id));
   if (!result || has_more_seeds(*result, number)) return true;
   keep(std::move(*result), number);
   return false;
@@ -163,7 +163,7 @@ bool SuiteRun::is_simulated_here(std::size_t number) const {
   return cells_[number].runner != nullptr && !options_.keeps_all;
 }
 
-bool SuiteRun::has_work_for_copy(std::size_t place) const {
+bool SuiteRun::needs_another_worker(std::size_t place) const {
   if (!simulated_ || copies_for_them_ >= simulated_->size()) return false;
   const auto next = simulated_->next();
   return next &&
@@ -185,54 +185,54 @@ std::size_t SuiteRun::gather_simulated(std::size_t number, std::size_t place) {
   return place;
 }
 
-void SuiteRun::start_copy() {
-  const auto copy = std::make_shared<SimulatingCopy>(folder_.next_copy());
+void SuiteRun::start_worker() {
+  const auto copy = std::make_shared<SimulationWorker>(folder_.next_worker_stem());
   const auto cell_of = [this](std::size_t number) {
-    return SimulatingCopy::One{next_try(number), folder_.runs_of(cells_[number].cell.id)};
+    return SimulationWorker::One{next_try(number), folder_.runs_of(cells_[number].cell.id)};
   };
   const auto is_enough = [this](std::size_t number, CellResult result) {
     if (has_more_seeds(result, number)) return true;
     assess(result, cells_[number].cell.expectation, options_.today);
     return !deserves_folder(result) ||
-           !folder_.take_example(problem_name(result), max_suite_examples);
+           !folder_.claim_example_slot(problem_name(result), max_suite_examples);
   };
   const std::size_t number = cells_.size() + copies_++;
   const auto execute = [&] { return copy->execute(*simulated_, cell_of, is_enough); };
-  processes_.start_copy(
+  processes_.start_forked(
       number, [&] { return with_exit_codes(execute); }, copy->output());
   started_[number] = {.cores = 1, .at = machine_time(), .copy = copy};
   ++copies_for_them_;
 }
 
-void SuiteRun::wait_again(std::size_t number) {
+void SuiteRun::requeue(std::size_t number) {
   waiting_.insert(std::ranges::lower_bound(waiting_, number, std::greater()), number);
 }
 
-void SuiteRun::call_back_simulations() {
+void SuiteRun::requeue_simulations() {
   if (!simulated_) return;
   for (const std::size_t number : simulated_->take_all()) {
     --tries_[number].started;
-    wait_again(number);
+    requeue(number);
   }
 }
 
 void SuiteRun::take(const ChildProcesses::Ended& ended, Started& started) {
   if (started.copy != nullptr) {
-    take_copy(ended, started);
+    handle_worker_exit(ended, started);
   } else {
-    take_cell(ended.number, {ended.exit_code, started.took}, started.is_stopped);
+    handle_cell_exit(ended.number, {ended.exit_code, started.took}, started.is_stopped);
   }
 }
 
-void SuiteRun::take_results_of(SimulatingCopy& copy) {
+void SuiteRun::take_results_of(SimulationWorker& copy) {
   for (CellResult& result : copy.new_results()) {
     const std::size_t number = numbers_.at(result.id);
     take_result(std::move(result), number);
   }
 }
 
-void SuiteRun::take_copy(const ChildProcesses::Ended& ended, Started& started) {
-  SimulatingCopy& copy = *started.copy;
+void SuiteRun::handle_worker_exit(const ChildProcesses::Ended& ended, Started& started) {
+  SimulationWorker& copy = *started.copy;
   take_results_of(copy);
   auto last = copy.unfinished();
   if (!last && ended.exit_code != 0 && !started.is_stopped) {
@@ -245,14 +245,14 @@ void SuiteRun::take_copy(const ChildProcesses::Ended& ended, Started& started) {
       std::error_code ignored;
       std::filesystem::rename(copy.output(), runs / child_output_name, ignored);
     }
-    take_cell(last->number, {ended.exit_code, last->time}, started.is_stopped);
+    handle_cell_exit(last->number, {ended.exit_code, last->time}, started.is_stopped);
   }
   copy.remove_files();
 }
 
-void SuiteRun::take_left_behind() {
+void SuiteRun::recover_results() {
   for (const std::filesystem::path& file : folder_.results_left_behind()) {
-    for (CellResult& result : results_of_copy(file)) {
+    for (CellResult& result : read_worker_results(file)) {
       const auto found = numbers_.find(result.id);
       if (found == numbers_.end() || folder_.finished().contains(result.id)) continue;
       const std::size_t number = found->second;
@@ -265,10 +265,10 @@ void SuiteRun::take_left_behind() {
       keep(std::move(result), number);
     }
   }
-  folder_.forget_what_copies_left();
+  folder_.remove_worker_files();
 }
 
-void SuiteRun::take_cell(std::size_t number, const EndedRun& ended, bool is_stopped) {
+void SuiteRun::handle_cell_exit(std::size_t number, const EndedRun& ended, bool is_stopped) {
   CellResult result =
       read_cell_run(next_try(number), folder_.runs_of(cells_[number].cell.id), ended);
   // What it saw until then may be an anomaly; anything else says nothing.
@@ -277,14 +277,14 @@ void SuiteRun::take_cell(std::size_t number, const EndedRun& ended, bool is_stop
 }
 
 void SuiteRun::take_result(CellResult result, std::size_t number) {
-  if (result.exit_code != 0 && !folder_.has_room()) {
+  if (result.exit_code != 0 && !folder_.has_disk_space()) {
     throw EnvironmentError(
         "cannot keep the runs of failing cells in", folder_.path().string(), ENOSPC,
         "free some disk space, then run the same command with --resume to continue");
   }
   if (result.exit_code == static_cast<int>(ExitCode::environment) && !is_stopping_ &&
       ++tries_[number].refused < max_refusals) {
-    wait_again(number);
+    requeue(number);
     return;
   }
   keep(std::move(result), number);
@@ -293,21 +293,21 @@ void SuiteRun::take_result(CellResult result, std::size_t number) {
 bool SuiteRun::has_more_seeds(const CellResult& result, std::size_t number) const {
   const Expectation& expected = cells_[number].cell.expectation;
   const bool is_valid = result.verdict == Validity::valid && result.exit_code == 0;
-  return expected.is_anomaly && (is_valid || violates_plan_guarantee(result)) &&
+  return expected.is_anomaly && (is_valid || misses_plan_expectation(result)) &&
          tries_.at(number).missed + 1 < expected.attempts;
 }
 
 bool SuiteRun::deserves_folder(const CellResult& result) const {
   if (options_.keeps_all) return true;
   const auto examples = examples_.find(problem_name(result));
-  return !is_good_news(result.standing) &&
+  return !is_passing_status(result.status) &&
          (examples == examples_.end() || examples->second < max_suite_examples);
 }
 
 void SuiteRun::keep(CellResult result, std::size_t number) {
   if (has_more_seeds(result, number)) {
     ++tries_[number].missed;
-    wait_again(number);
+    requeue(number);
     return;
   }
   const Cell& cell = cells_[number].cell;
@@ -318,7 +318,7 @@ void SuiteRun::keep(CellResult result, std::size_t number) {
   // A copy leaves no folder where others have kept enough that show the same.
   const bool is_kept = deserves_folder(result) && std::filesystem::exists(runs, none);
   if (is_kept) ++examples_[problem_name(result)];
-  if (is_good_news(result.standing) || !is_kept) result.story.clear();
+  if (is_passing_status(result.status) || !is_kept) result.story.clear();
   if (is_kept) {
     const auto run = latest_run(runs);
     const auto page = run.empty() ? runs / child_output_name : run / "report.html";

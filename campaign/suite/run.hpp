@@ -50,8 +50,8 @@ class SuiteRun {
     bool is_live = false;
     bool is_stopped = false;  // we asked it to end
     std::chrono::nanoseconds at{};
-    std::chrono::nanoseconds took{};            // once it has ended
-    std::shared_ptr<SimulatingCopy> copy = {};  // null unless it is a simulation worker
+    std::chrono::nanoseconds took{};              // once it has ended
+    std::shared_ptr<SimulationWorker> copy = {};  // null unless it is a simulation worker
   };
 
   // The attempts at one cell so far.
@@ -62,7 +62,7 @@ class SuiteRun {
   };
 
   // Recovers the results that a killed suite had not yet written to its journal.
-  void take_left_behind();
+  void recover_results();
   void start_what_fits();
   bool has_time_for(const PlannedCell& cell) const;
   unsigned free_cores() const;
@@ -74,16 +74,16 @@ class SuiteRun {
   void start(std::size_t number);
   bool is_simulated_here(std::size_t number) const;
   // Returns whether to start another worker for `simulated_` before the cell `waiting_[place - 1]`.
-  bool has_work_for_copy(std::size_t place) const;
+  bool needs_another_worker(std::size_t place) const;
   // Fills `simulated_` with cell `number`, which has begun, and the simulated cells that follow it
   // in `waiting_`. Returns the position in `waiting_` from which to continue.
   std::size_t gather_simulated(std::size_t number, std::size_t place);
-  void start_copy();
-  void wait_again(std::size_t number);
+  void start_worker();
+  void requeue(std::size_t number);
   void take(const ChildProcesses::Ended& ended, Started& started);
-  void take_copy(const ChildProcesses::Ended& ended, Started& started);
-  void take_results_of(SimulatingCopy& copy);
-  void take_cell(std::size_t number, const EndedRun& ended, bool is_stopped);
+  void handle_worker_exit(const ChildProcesses::Ended& ended, Started& started);
+  void take_results_of(SimulationWorker& copy);
+  void handle_cell_exit(std::size_t number, const EndedRun& ended, bool is_stopped);
   // Handles the result of a run that was completed.
   void take_result(CellResult result, std::size_t number);
   void keep(CellResult result, std::size_t number);
@@ -94,7 +94,7 @@ class SuiteRun {
   void stop_if_asked();
   void stop_all();
   // Moves unclaimed simulated cells back to `waiting_`, so workers exit after their current cell.
-  void call_back_simulations();
+  void requeue_simulations();
   std::string longest_running() const;
 
   SuiteFolder& folder_;
@@ -102,10 +102,10 @@ class SuiteRun {
   const SuiteRunOptions& options_;
   ChildProcesses processes_;
   std::map<std::string_view, std::size_t> numbers_;  // each cell's index in `cells_`, by id
-  std::vector<std::size_t> waiting_;         // cells that have not started; the next one is last
-  std::optional<SeedWorth> worth_;           // set if the budget may end before all cells have run
-  std::optional<SimulatedCells> simulated_;  // the queue from which workers take cells
-  std::size_t copies_for_them_ = 0;          // workers started for the current queue
+  std::vector<std::size_t> waiting_;     // cells that have not started; the next one is last
+  std::optional<SeedPriorities> worth_;  // set if the budget may end before all cells have run
+  std::optional<SimulatedCellQueue> simulated_;  // the queue from which workers take cells
+  std::size_t copies_for_them_ = 0;              // workers started for the current queue
   std::size_t copies_ = 0;
   std::map<std::size_t, Started> started_;  // by cell index; workers have higher numbers
   std::map<std::size_t, Tries> tries_;

@@ -41,7 +41,7 @@ std::vector<std::uint64_t> balanced_shards(const std::vector<Cell>& cells, std::
   std::map<std::string_view, double> known;
   double sum = 0;
   for (const CellResult& cell : earlier.cells) {
-    if (cell.standing == Standing::not_run) continue;
+    if (cell.status == CellStatus::not_run) continue;
     known.emplace(cell.id, cell.seconds);
     sum += cell.seconds;
   }
@@ -77,13 +77,13 @@ std::vector<Cell> with_ids_like(std::vector<Cell> cells, const std::vector<std::
   return cells;
 }
 
-void add_older(SuiteResults& later, SuiteResults older) {
+void add_older_results(SuiteResults& later, SuiteResults older) {
   std::map<std::string, CellResult> cells;
   for (CellResult& cell : older.cells) {
-    if (cell.standing == Standing::not_run) continue;
+    if (cell.status == CellStatus::not_run) continue;
     cell.id.resize(std::min(cell.id.size(), cell.id.rfind(repetition)));
     const auto [at, is_new] = cells.try_emplace(cell.id, cell);
-    if (!is_new && at->second.standing < cell.standing) at->second = std::move(cell);
+    if (!is_new && at->second.status < cell.status) at->second = std::move(cell);
   }
   for (const CellResult& cell : later.cells) cells.erase(cell.id);
   for (auto& [id, cell] : cells) later.cells.push_back(std::move(cell));
@@ -96,7 +96,7 @@ std::vector<Cell> not_passed_in(std::vector<Cell> cells, const SuiteResults& ear
   for (Cell& cell : cells) {
     const auto found = known.find(cell.id);
     if (found != known.end()) {
-      if (is_good_news(found->second->standing)) continue;
+      if (is_passing_status(found->second->status)) continue;
       const std::string& seed = found->second->seed;
       if (!cell.seed && !seed.empty()) cell.seed = std::strtoull(seed.c_str(), nullptr, 10);
     }
@@ -145,10 +145,10 @@ Shard parse_shard(std::string_view text) {
   const std::size_t slash = rest.find('/');
   if (slash == std::string_view::npos) throw no_shard(text);
   shard.number = part_of_shard(rest.substr(0, slash), text);
-  shard.of = part_of_shard(rest.substr(slash + 1), text);
-  if (shard.number < 1 || shard.number > shard.of || shard.of > max_shards) {
+  shard.shard_count = part_of_shard(rest.substr(slash + 1), text);
+  if (shard.number < 1 || shard.number > shard.shard_count || shard.shard_count > max_shards) {
     throw UsageError(fmt::format("--shard `{}`: shards are numbered from 1 to {}", text,
-                                 std::clamp<std::uint64_t>(shard.of, 1, max_shards)),
+                                 std::clamp<std::uint64_t>(shard.shard_count, 1, max_shards)),
                      "if your CI system counts from 0, add 1");
   }
   return shard;
@@ -156,20 +156,22 @@ Shard parse_shard(std::string_view text) {
 
 std::string to_string(const Shard& shard) {
   return fmt::format("{}:{}/{}", way_words.at(static_cast<std::size_t>(shard.way)), shard.number,
-                     shard.of);
+                     shard.shard_count);
 }
 
 std::vector<Cell> cells_of(const Shard& shard, std::vector<Cell> cells,
                            const SuiteResults& earlier) {
-  if (shard.of == 1) return cells;
+  if (shard.shard_count == 1) return cells;
   std::vector<std::uint64_t> shards;
-  if (shard.way == Shard::Way::balanced) shards = balanced_shards(cells, shard.of, earlier);
+  if (shard.way == Shard::Way::balanced)
+    shards = balanced_shards(cells, shard.shard_count, earlier);
   std::vector<Cell> mine;
   for (std::size_t i = 0; i < cells.size(); ++i) {
-    const std::uint64_t at = shard.way == Shard::Way::hash
-                                 ? stable_hash(std::string_view(cells[i].id)) % shard.of + 1
-                             : shard.way == Shard::Way::slice ? i % shard.of + 1
-                                                              : shards[i];
+    const std::uint64_t at =
+        shard.way == Shard::Way::hash
+            ? stable_hash(std::string_view(cells[i].id)) % shard.shard_count + 1
+        : shard.way == Shard::Way::slice ? i % shard.shard_count + 1
+                                         : shards[i];
     if (at == shard.number) mine.push_back(std::move(cells[i]));
   }
   return mine;

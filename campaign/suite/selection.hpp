@@ -17,7 +17,7 @@ std::vector<Cell> with_ids_like(std::vector<Cell> cells, const std::vector<std::
 
 // Adds the results from `older` for the cells that `later` lacks. The repetitions of a cell are
 // merged into their worst result, and cells that did not run are skipped.
-void add_older(SuiteResults& later, SuiteResults older);
+void add_older_results(SuiteResults& later, SuiteResults older);
 
 // Returns the cells that did not pass in `earlier` or are absent from it. A cell whose fresh seed
 // failed gets that seed again.
@@ -41,8 +41,8 @@ std::vector<Cell> most_valuable_first(std::vector<Cell> cells, const std::set<st
 struct Shard {
   enum class Way { hash, slice, balanced };
   Way way = Way::hash;
-  std::uint64_t number = 1;  // from 1
-  std::uint64_t of = 1;      // the number of shards
+  std::uint64_t number = 1;       // from 1
+  std::uint64_t shard_count = 1;  // the number of shards
   friend auto operator<=>(const Shard&, const Shard&) = default;
 };
 

@@ -40,22 +40,22 @@ Trial simulate_until_signal(Runner& runner, const RunRequest& request) {
 // Gives the result, after the folder of `faultrig run` where it is wanted. For that the run is made
 // again, the same: it holds the traces of the nodes, and keeping them makes every run a third
 // longer. One that was cut short before an anomaly has no result, and `code` says why.
-std::optional<CellResult> run_one(const SimulatingCopy::One& one,
+std::optional<CellResult> run_one(const SimulationWorker::One& one,
                                   const std::function<bool(const CellResult&)>& is_enough,
                                   std::vector<std::uint32_t>* behaviour, ExitCode& code) {
   Runner& runner = *one.cell.runner;
-  NoteTaker notes;
+  CoverageRecorder notes;
   const Trial trial = simulate_until_signal(
       runner, {.seed = one.cell.seed, .listener = behaviour != nullptr ? &notes : nullptr});
   const bool is_invalid = trial.result.validity == Validity::invalid;
   if (trial.was_cancelled) code = ExitCode::interrupted;
   if (trial.was_cancelled && !is_invalid) return std::nullopt;
-  if (behaviour != nullptr) *behaviour = behaviour_of(notes.take(), trial.run.record.faults);
+  if (behaviour != nullptr) *behaviour = coverage_features(notes.take(), trial.run.record.faults);
   CellResult first = cell_result_of(one.cell, trial);
   if (trial.was_cancelled || is_enough(first)) return first;
   runner.set_runs_folder(one.runs.string());
   code = run_attempts(runner, one.cell.seed);
-  std::optional<CellResult> result = finished_before(one.cell, one.runs);
+  std::optional<CellResult> result = recover_cell_result(one.cell, one.runs);
   // The second run may have been stopped before it got as far as the anomaly.
   if (is_invalid && code == ExitCode::interrupted) return first;
   // The folder is that of the last attempt, and an earlier one may have ended worse.
@@ -91,17 +91,18 @@ std::vector<CellResult> results_in(std::string& text, const fs::path& file) {
 
 }  // namespace
 
-SimulatedCells::SimulatedCells(std::vector<std::size_t> numbers, const SeedWorth* worth)
+SimulatedCellQueue::SimulatedCellQueue(std::vector<std::size_t> numbers,
+                                       const SeedPriorities* worth)
     : numbers_(std::move(numbers)), worth_(size() <= max_cells ? worth : nullptr) {
   if (worth_ != nullptr) claims_.emplace();
 }
 
-std::optional<std::size_t> SimulatedCells::next() const {
+std::optional<std::size_t> SimulatedCellQueue::next() const {
   const std::size_t looked = shared_->looked;
   return looked < places() ? std::optional(numbers_[std::min(looked, size() - 1)]) : std::nullopt;
 }
 
-std::optional<std::size_t> SimulatedCells::take() const {
+std::optional<std::size_t> SimulatedCellQueue::take() const {
   for (std::size_t looked = 0; (looked = shared_->looked++) < places();) {
     const std::size_t place = looked % size();
     if (!claims_) return numbers_[place];
@@ -111,7 +112,7 @@ std::optional<std::size_t> SimulatedCells::take() const {
   return std::nullopt;
 }
 
-std::vector<std::size_t> SimulatedCells::take_all() const {
+std::vector<std::size_t> SimulatedCellQueue::take_all() const {
   const std::size_t looked = shared_->looked.exchange(places());
   std::vector<std::size_t> left;
   for (std::size_t place = claims_ ? 0 : looked; place < size(); ++place) {
@@ -120,13 +121,13 @@ std::vector<std::size_t> SimulatedCells::take_all() const {
   return left;
 }
 
-SimulatingCopy::SimulatingCopy(const fs::path& stem)
+SimulationWorker::SimulationWorker(const fs::path& stem)
     : results_(stem.string() + ".jsonl"), output_(stem.string() + ".txt") {
   write_file(results_, "");
 }
 
-ExitCode SimulatingCopy::execute(const SimulatedCells& cells, const CellOf& cell_of,
-                                 const IsEnough& is_enough) const {
+ExitCode SimulationWorker::execute(const SimulatedCellQueue& cells, const CellOf& cell_of,
+                                   const IsEnough& is_enough) const {
   keep_memory();
   std::signal(SIGXFSZ, SIG_IGN);  // a file size limit is then reported like a full disk
   LineFile results(results_);
@@ -141,7 +142,7 @@ ExitCode SimulatingCopy::execute(const SimulatedCells& cells, const CellOf& cell
     forget_output();
     ExitCode code = ExitCode::valid;
     const auto is_enough_of_it = [&](const CellResult& one) { return is_enough(*number, one); };
-    const SeedWorth* const worth = cells.worth();
+    const SeedPriorities* const worth = cells.worth();
     std::vector<std::uint32_t> behaviour;
     auto result =
         run_one(cell_of(*number), is_enough_of_it, worth != nullptr ? &behaviour : nullptr, code);
@@ -154,7 +155,7 @@ ExitCode SimulatingCopy::execute(const SimulatedCells& cells, const CellOf& cell
   return ExitCode::valid;
 }
 
-std::vector<CellResult> SimulatingCopy::new_results() {
+std::vector<CellResult> SimulationWorker::new_results() {
   std::vector<CellResult> results;
   for (std::string more; !(more = read_from(results_, read_)).empty();) {
     cut_off_ += more;
@@ -164,23 +165,23 @@ std::vector<CellResult> SimulatingCopy::new_results() {
   return results;
 }
 
-std::optional<SimulatingCopy::Unfinished> SimulatingCopy::unfinished() const {
+std::optional<SimulationWorker::Unfinished> SimulationWorker::unfinished() const {
   if (shared_->begun <= given_) return std::nullopt;
   return Unfinished{shared_->at, machine_time() - std::chrono::nanoseconds(shared_->since)};
 }
 
-void SimulatingCopy::remove_files() const {
+void SimulationWorker::remove_files() const {
   std::error_code ignored;
   fs::remove(results_, ignored);
   fs::remove(output_, ignored);
 }
 
-std::vector<CellResult> results_of_copy(const fs::path& file) {
+std::vector<CellResult> read_worker_results(const fs::path& file) {
   std::string text = read_file(file);
   return results_in(text, file);
 }
 
-SeedWorth::SeedWorth(const std::vector<PlannedCell>& cells) : cells_(cells) {
+SeedPriorities::SeedPriorities(const std::vector<PlannedCell>& cells) : cells_(cells) {
   std::map<std::string, std::size_t> known;
   for (const PlannedCell& cell : cells) {
     const std::size_t next = known.size() % max_cells;
@@ -188,7 +189,7 @@ SeedWorth::SeedWorth(const std::vector<PlannedCell>& cells) : cells_(cells) {
   }
 }
 
-void SeedWorth::note(std::size_t cell, const std::vector<std::uint32_t>& behaviour) const {
+void SeedPriorities::note(std::size_t cell, const std::vector<std::uint32_t>& behaviour) const {
   const std::size_t combination = combinations_[cell];
   bool is_new = false;
   for (const std::uint32_t feature : behaviour) {
@@ -201,7 +202,7 @@ void SeedWorth::note(std::size_t cell, const std::vector<std::uint32_t>& behavio
   dull = static_cast<std::uint8_t>(dull << 1 | (is_new ? 0 : 1));
 }
 
-std::size_t SeedWorth::rank_of(std::size_t cell) const {
+std::size_t SeedPriorities::rank_of(std::size_t cell) const {
   const int dull = std::popcount(shared_->dull[combinations_[cell]].load());
   if (cells_[cell].cell.comes_first || dull <= 4) return 0;
   return dull < 8 ? 1 : 2;

@@ -27,12 +27,12 @@ namespace faultrig {
 // Estimates how useful another seed of each simulated combination would be. A combination whose
 // recent runs added no coverage (campaign/search/behaviour.hpp) can wait. The state is shared with
 // the workers. Cost: a megabyte, with one bit per feature; features that collide count as one.
-class SeedWorth {
+class SeedPriorities {
  public:
   static constexpr std::size_t ranks = 3;
 
   // Cells are identified by their index in `cells`, which is borrowed. Throws EnvironmentError.
-  explicit SeedWorth(const std::vector<PlannedCell>& cells);
+  explicit SeedPriorities(const std::vector<PlannedCell>& cells);
 
   // Records the coverage features of a cell's run.
   void note(std::size_t cell, const std::vector<std::uint32_t>& behaviour) const;
@@ -48,19 +48,19 @@ class SeedWorth {
   };
   const std::vector<PlannedCell>& cells_;
   std::vector<std::size_t> combinations_;  // by cell
-  SharedWithCopies<Shared> shared_;
+  ForkSharedValue<Shared> shared_;
 };
 
 // A queue of cell numbers that all workers share. Each cell is taken once: in order or, if
 // priorities are known, in one pass for each rank.
-class SimulatedCells {
+class SimulatedCellQueue {
  public:
   // `worth` is borrowed and may be nullptr. Throws EnvironmentError if shared memory is
   // unavailable.
-  SimulatedCells(std::vector<std::size_t> numbers, const SeedWorth* worth);
+  SimulatedCellQueue(std::vector<std::size_t> numbers, const SeedPriorities* worth);
 
   std::size_t size() const { return numbers_.size(); }
-  const SeedWorth* worth() const { return worth_; }
+  const SeedPriorities* worth() const { return worth_; }
   // Peeks at the cell that `take` would consider next. In later passes it returns the last cell,
   // and after all passes nothing.
   std::optional<std::size_t> next() const;
@@ -76,16 +76,16 @@ class SimulatedCells {
   struct Claims {
     std::array<std::atomic<bool>, max_cells> is_taken;  // by position in `numbers_`
   };
-  std::size_t places() const { return size() * (claims_ ? SeedWorth::ranks : 1); }
+  std::size_t places() const { return size() * (claims_ ? SeedPriorities::ranks : 1); }
 
   std::vector<std::size_t> numbers_;
-  const SeedWorth* worth_;
-  SharedWithCopies<Shared> shared_;
-  std::optional<SharedWithCopies<Claims>> claims_;  // set only if there are several passes
+  const SeedPriorities* worth_;
+  ForkSharedValue<Shared> shared_;
+  std::optional<ForkSharedValue<Claims>> claims_;  // set only if there are several passes
 };
 
 // A forked worker that simulates cells. Both the parent and the child use this object.
-class SimulatingCopy {
+class SimulationWorker {
  public:
   struct One {
     PlannedCell cell;            // with a runner
@@ -100,11 +100,11 @@ class SimulatingCopy {
   };
 
   // It writes results to `stem`.jsonl and prints to `stem`.txt. Throws EnvironmentError.
-  explicit SimulatingCopy(const std::filesystem::path& stem);
+  explicit SimulationWorker(const std::filesystem::path& stem);
 
   // Runs cells until the queue is empty; call it in the child. If a cell produces no result, it
   // stops early and returns the exit code that `faultrig run` would have had.
-  ExitCode execute(const SimulatedCells& cells, const CellOf& cell_of,
+  ExitCode execute(const SimulatedCellQueue& cells, const CellOf& cell_of,
                    const IsEnough& is_enough) const;
 
   // The remaining methods are for the parent.
@@ -125,10 +125,10 @@ class SimulatingCopy {
   std::uint64_t read_ = 0;  // bytes of results_
   std::string cut_off_;     // the last line, as far as it is written
   std::size_t given_ = 0;
-  SharedWithCopies<Shared> shared_;
+  ForkSharedValue<Shared> shared_;
 };
 
 // Reads a worker's result file, ignoring an incomplete last line.
-std::vector<CellResult> results_of_copy(const std::filesystem::path& file);
+std::vector<CellResult> read_worker_results(const std::filesystem::path& file);
 
 }  // namespace faultrig

@@ -202,7 +202,7 @@ Expectation read_expectation(const Options& options, Expectation expectation) {
     throw options.error("until", "`until` is set, but the cell is not quarantined",
                         "add quarantine = \"the reason\"");
   }
-  expectation.floors = read_floors(options, expectation.floors);
+  expectation.min_activity = read_min_activity(options, expectation.min_activity);
   return expectation;
 }
 
@@ -466,7 +466,7 @@ Suite read_suite(std::string_view toml, const std::string& file, const std::stri
   const TomlTable run = overlaid(run_table_of(root), run_table_of(chosen), Tables::merged);
   const TomlTable gate = overlaid(root.table("gate"), chosen.table("gate"));
   suite.gate = read_gate({gate.plain(), keys.at("gate")});
-  const Floors floors = read_floors(gate.plain(), {});
+  const MinActivity floors = read_min_activity(gate.plain(), {});
   for (const TomlTable& matrix : matrices_of(root, chosen)) {
     add_cells(matrix, run, floors, !root.table("profile").tables.empty(), suite);
   }
@@ -490,12 +490,13 @@ std::string digest_of(const Suite& suite) {
     for (const Secret& setting : cell.settings) {
       settings.push_back(replace_secrets_in_setting(setting.reveal(), secret_stars));
     }
-    hash = mix64(hash + stable_hash(std::string_view(fmt::format(
-                            "{}\n{}\n{}\n{}\n{} {} {}\n{}\n{}\n{} {} {}", cell.id, fields,
-                            fmt::join(cell.bugs, " "), fmt::join(settings, " "),
-                            expected.is_anomaly, expected.attempts, expected.anomaly,
-                            expected.quarantine, expected.until, expected.floors.operations,
-                            expected.floors.faults, expected.floors.updates_under_faults))));
+    hash =
+        mix64(hash + stable_hash(std::string_view(fmt::format(
+                         "{}\n{}\n{}\n{}\n{} {} {}\n{}\n{}\n{} {} {}", cell.id, fields,
+                         fmt::join(cell.bugs, " "), fmt::join(settings, " "), expected.is_anomaly,
+                         expected.attempts, expected.anomaly, expected.quarantine, expected.until,
+                         expected.min_activity.operations, expected.min_activity.faults,
+                         expected.min_activity.updates_under_faults))));
   }
   for (const auto& [id, reason] : suite.skipped) {
     hash = mix64(hash + stable_hash(std::string_view(fmt::format("{}\n{}", id, reason))));
@@ -503,7 +504,7 @@ std::string digest_of(const Suite& suite) {
   return fmt::format("{:016x}", hash);
 }
 
-Floors read_floors(const Options& options, Floors floors) {
+MinActivity read_min_activity(const Options& options, MinActivity floors) {
   const auto read = [&](const char* key, std::uint64_t& value) {
     value = static_cast<std::uint64_t>(
         matrix_keys().at(key).integer(options, static_cast<std::int64_t>(value)));
@@ -514,7 +515,7 @@ Floors read_floors(const Options& options, Floors floors) {
   return floors;
 }
 
-void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floors,
+void add_cells(const TomlTable& matrix, const TomlTable& run, const MinActivity& floors,
                bool has_profiles, Suite& suite) {
   const DeclaredOptions plain(matrix, matrix_keys());
   Axes axes{axis(plain, "targets"), axis(plain, "plans"),    axis(plain, "workloads"),
@@ -568,7 +569,7 @@ void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floo
                                              {"faults", axes.faults},
                                              {"backend", axes.backends}},
                                             has_profiles);
-    if (!doubt.empty()) suite.doubts.push_back(std::move(doubt));
+    if (!doubt.empty()) suite.warnings.push_back(std::move(doubt));
   }
 }
 

@@ -23,7 +23,7 @@ struct Suite {
   std::vector<Cell> cells;  // in the order of the file; ids are unique
   std::vector<std::pair<std::string, std::string>> skipped;  // id and reason
   Gate gate;
-  std::vector<std::string> doubts;  // warnings about likely mistakes in the file, with locations
+  std::vector<std::string> warnings;  // warnings about likely mistakes in the file, with locations
   // The distinct secrets among the cells' options, by key. Ids tell them apart by their position.
   std::map<std::string, std::vector<Secret>> secrets;
 };
@@ -42,11 +42,11 @@ inline constexpr std::size_t max_cells = 200'000;
 // Adds a cell for every combination of the matrix's axes, subject to its exceptions. `run` and
 // `floors` apply to all cells. An exception that matches no cell causes a warning, unless the file
 // has profiles, whose cells it may match. Throws UsageError.
-void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floors,
+void add_cells(const TomlTable& matrix, const TomlTable& run, const MinActivity& floors,
                bool has_profiles, Suite& suite);
 
 // Returns `floors`, overridden by the options least_operations, least_faults and
 // least_updates_under_faults.
-Floors read_floors(const Options& options, Floors floors);
+MinActivity read_min_activity(const Options& options, MinActivity floors);
 
 }  // namespace faultrig

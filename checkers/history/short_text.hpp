@@ -32,7 +32,7 @@ std::uint64_t word_at(const char* place) {
 }
 
 // Loads one to eight bytes as a little-endian integer, by overlapping reads.
-inline std::uint64_t few_bytes(const char* at, std::size_t size) {
+inline std::uint64_t load_bytes(const char* at, std::size_t size) {
   if (size == 8) return word_at<std::uint64_t>(at);
   if (size >= 4) {
     return word_at<std::uint32_t>(at) | word_at<std::uint32_t>(at + size - 4) << (8 * (size - 4));
@@ -45,7 +45,7 @@ inline std::uint64_t few_bytes(const char* at, std::size_t size) {
 // with equal results may still differ later on, or in trailing NUL bytes.
 inline std::uint64_t first_letters(std::string_view text) {
   if (text.empty()) return 0;
-  return __builtin_bswap64(few_bytes(text.data(), text.size() < 8 ? text.size() : 8));
+  return __builtin_bswap64(load_bytes(text.data(), text.size() < 8 ? text.size() : 8));
 }
 
 inline bool is_same_text(std::string_view a, std::string_view b) {
@@ -55,7 +55,7 @@ inline bool is_same_text(std::string_view a, std::string_view b) {
            std::memcmp(a.data() + 8, b.data() + 8, a.size() - 8) == 0;
   }
   // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the size is passed too.
-  return a.empty() || few_bytes(a.data(), a.size()) == few_bytes(b.data(), b.size());
+  return a.empty() || load_bytes(a.data(), a.size()) == load_bytes(b.data(), b.size());
 }
 
 // Hash and equality for unordered containers whose keys are short names.

@@ -27,7 +27,7 @@ inline constexpr const char* no_effect_seen =
     "`client.answer` and the workers with faultrig try";
 
 // The options of the exactly-once checker.
-struct EffectRules {
+struct ExactlyOnceOptions {
   bool at_least_once = false;  // allows duplicates; the check is then called `delivery`
   // The deadline, from the first final read on. Without one, an element is missing only when no
   // element has arrived for `max_redelivery_time`.
@@ -51,7 +51,7 @@ struct EffectRules {
 // Elements that a read shows before any client sent them are ignored, since an application may have
 // data of its own. Nothing counts as missing if the reads look like one page of a longer list.
 // Cost: linear in the sizes of the reads, times a logarithm.
-std::unique_ptr<Checker> make_exactly_once_checker(EffectRules rules);
+std::unique_ptr<Checker> make_exactly_once_checker(ExactlyOnceOptions rules);
 
 inline constexpr const char* freshness_check = "freshness";
 

@@ -124,7 +124,7 @@ std::size_t count_answered_copies(const RequestFate& request) {
 
 class ExactlyOnceChecker final : public Checker {
  public:
-  explicit ExactlyOnceChecker(EffectRules rules) : rules_(rules) {}
+  explicit ExactlyOnceChecker(ExactlyOnceOptions rules) : rules_(rules) {}
   std::string name() const override {
     return rules_.at_least_once ? delivery_check : exactly_once_check;
   }
@@ -286,12 +286,12 @@ class ExactlyOnceChecker final : public Checker {
     }
   }
 
-  EffectRules rules_;
+  ExactlyOnceOptions rules_;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> make_exactly_once_checker(EffectRules rules) {
+std::unique_ptr<Checker> make_exactly_once_checker(ExactlyOnceOptions rules) {
   return std::make_unique<ExactlyOnceChecker>(rules);
 }
 

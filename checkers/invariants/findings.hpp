@@ -131,7 +131,7 @@ class ElementNumbers {
   explicit ElementNumbers(std::size_t table_limit) : table_limit_(table_limit) {}
 
   std::uint32_t number_of(const Value& element) {
-    std::uint32_t& number = place_of(element);
+    std::uint32_t& number = slot_for(element);
     if (number == none) {
       number = static_cast<std::uint32_t>(elements_.size());
       elements_.push_back(element);
@@ -142,7 +142,7 @@ class ElementNumbers {
   std::size_t size() const { return elements_.size(); }
 
  private:
-  std::uint32_t& place_of(const Value& element) {
+  std::uint32_t& slot_for(const Value& element) {
     if (!element.is_integer() || element.as_integer() < 0 ||
         static_cast<std::size_t>(element.as_integer()) >= table_limit_) {
       return hashed_.try_emplace(element, none).first->second;

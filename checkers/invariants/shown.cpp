@@ -59,7 +59,7 @@ struct Look {
 const Value::List* accesses_in(const Operation& operation) {
   const Value& told = operation.output.is_nil() ? request_of(operation) : operation.output;
   const bool are_accesses =
-      told.is_list() && !told.as_list().empty() && access_text_from(told.as_list().front());
+      told.is_list() && !told.as_list().empty() && parse_access(told.as_list().front());
   return are_accesses ? &told.as_list() : nullptr;
 }
 
@@ -69,10 +69,10 @@ template <typename Take>
 void each_foreign_value(const Value::List& accesses, const Take& take) {
   std::set<std::pair<Value, Value>> own;
   for (const Value& text : accesses) {
-    const auto access = access_text_from(text);
+    const auto access = parse_access(text);
     if (!access) continue;
-    const Value key = key_name(*access->key);
-    if (access->kind != AccessText::Kind::read) {
+    const Value key = canonical_key(*access->key);
+    if (access->kind != ParsedAccess::Kind::read) {
       own.emplace(key, *access->value);
       continue;
     }
@@ -92,9 +92,9 @@ std::optional<Look> look_at_transaction(const Operation& operation) {
   if (accesses == nullptr) return std::nullopt;
   Look look{{false, false}};
   for (const Value& text : *accesses) {
-    const auto access = access_text_from(text);
-    const bool reads = access && access->kind == AccessText::Kind::read;
-    (reads ? look.role.tells : look.role.changes) = true;
+    const auto access = parse_access(text);
+    const bool reads = access && access->kind == ParsedAccess::Kind::read;
+    (reads ? look.role.observes : look.role.changes) = true;
   }
   each_foreign_value(*accesses, [&](const Value&, const Value&, Trace trace) {
     if (trace == Trace::some) look.trace = trace;
@@ -109,9 +109,9 @@ bool has_read_from_another(std::span<const Operation> operations) {
     const Value::List* const accesses = accesses_in(operation);
     if (accesses == nullptr || operation.outcome == Outcome::fail) continue;
     for (const Value& text : *accesses) {
-      const auto access = access_text_from(text);
-      if (!access || access->kind == AccessText::Kind::read) continue;
-      written.emplace(key_name(*access->key), *access->value);
+      const auto access = parse_access(text);
+      if (!access || access->kind == ParsedAccess::Kind::read) continue;
+      written.emplace(canonical_key(*access->key), *access->value);
     }
     if (operation.outcome != Outcome::ok) continue;
     each_foreign_value(*accesses, [&](const Value& key, const Value& value, Trace trace) {
@@ -171,7 +171,7 @@ std::string what_was_not_shown(std::span<const Operation> operations) {
     ++happened;
     const Look look = look_at(operation);
     is_changed = is_changed || look.role.changes;
-    if (operation.outcome != Outcome::ok || !look.role.tells) continue;
+    if (operation.outcome != Outcome::ok || !look.role.observes) continue;
     ++answers;
     ids += operation.f == "generate";
     is_seen = is_seen || look.trace == Trace::some;

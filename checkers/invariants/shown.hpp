@@ -24,8 +24,8 @@ namespace faultrig {
 // Whether a successful operation of some name writes or observes the state. For a transaction, its
 // micro-operations decide if they are known.
 struct OperationRole {
-  bool changes = true;  // it modifies the state
-  bool tells = true;    // its response reveals the state
+  bool changes = true;   // it modifies the state
+  bool observes = true;  // its response reveals the state
 };
 OperationRole role_of(std::string_view f);
 

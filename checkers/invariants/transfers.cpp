@@ -40,7 +40,7 @@ void Ledger::note_outcome(const Value& transfer, Outcome outcome, bool is_declin
   min_changes_[transfer.integer_or(outcome == Outcome::ok ? "to" : "from", 0)] += amount;
 }
 
-std::string Ledger::contradiction(const Value& balances, const Reading& reading) const {
+std::string Ledger::contradiction(const Value& balances, const Interpretation& reading) const {
   struct Change {
     Sum min = 0, max = 0;
   };
@@ -74,9 +74,9 @@ std::string Ledger::contradiction(const Value& balances, const Reading& reading)
 // A manifest may swap `from` and `to`, list accounts that begin at 1, or read cents. Such a bank
 // has still made each transfer once.
 std::string Ledger::contradiction(const Value& balances) const {
-  constexpr Reading others[] = {{true, 0, 1}, {false, 1, 1}, {false, 0, 100}};
+  constexpr Interpretation others[] = {{true, 0, 1}, {false, 1, 1}, {false, 0, 100}};
   const bool is_explained = std::ranges::any_of(
-      others, [&](const Reading& other) { return contradiction(balances, other).empty(); });
+      others, [&](const Interpretation& other) { return contradiction(balances, other).empty(); });
   return is_explained ? "" : contradiction(balances, {false, 0, 1});
 }
 

@@ -43,12 +43,12 @@ class Ledger {
     Sum certain = 0, possible = 0;  // `possible` is in addition to `certain`
   };
   // How a bank may understand a transfer's fields.
-  struct Reading {
+  struct Interpretation {
     bool is_reversed;
     std::int64_t first_account, scale;
   };
   Flow& flow_of(const Value& transfer);
-  std::string contradiction(const Value& balances, const Reading& reading) const;
+  std::string contradiction(const Value& balances, const Interpretation& reading) const;
 
   std::optional<Value> initial_;
   std::map<std::pair<std::int64_t, std::int64_t>, Flow> flows_;  // by source and destination

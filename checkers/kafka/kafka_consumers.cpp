@@ -366,7 +366,7 @@ class KafkaConsumers {
       });
     }
     if (const std::optional<PollCycle> cycle = find_poll_cycle(history, polled)) {
-      report("G1c", cycle->key, cycle->words, cycle->transactions);
+      report("G1c", cycle->key, cycle->description, cycle->transactions);
     }
   }
 

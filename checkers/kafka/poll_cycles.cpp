@@ -46,9 +46,10 @@ std::string kafka_transaction_name(const Operation& operation) {
 std::optional<PollCycle> find_poll_cycle(const History& history,
                                          std::span<const PolledMessage> polled) {
   const std::span<const Operation> operations = history.operations();
-  const Tangle tangle = tangle_of(poll_graph(operations, polled));
+  const CyclicSubgraph tangle = cyclic_subgraph_of(poll_graph(operations, polled));
   std::uint64_t steps = 10'000'000;  // limits only how short the cycle is
-  const CycleAnswer found = find_cycle(tangle, {CycleRule::dependencies, false, true}, {}, steps);
+  const CycleSearchResult found =
+      find_cycle(tangle, {CycleRule::dependencies, false, true}, {}, steps);
   if (!found.cycle) return std::nullopt;
   PollCycle cycle;
   std::vector<std::string> reasons;
@@ -69,8 +70,9 @@ std::optional<PollCycle> find_poll_cycle(const History& history,
                                   kafka_transaction_name(to), message->message->to_string(),
                                   cycle.key, kafka_transaction_name(from)));
   }
-  cycle.words = fmt::format("transactions form a cycle, so one polled an uncommitted message: {}",
-                            fmt::join(reasons, "; "));
+  cycle.description =
+      fmt::format("transactions form a cycle, so one polled an uncommitted message: {}",
+                  fmt::join(reasons, "; "));
   return cycle;
 }
 

@@ -25,8 +25,8 @@ struct PolledMessage {
 
 struct PollCycle {
   std::vector<const Operation*> transactions;
-  std::string words;  // a description of the cycle
-  std::string key;    // the log of one of its messages
+  std::string description;  // a description of the cycle
+  std::string key;          // the log of one of its messages
 };
 
 // Returns a dependency cycle, or nullopt if there is none. `polled` must point into `history`.

@@ -16,7 +16,7 @@ ConfigurationStore::ConfigurationStore(std::size_t words) : width_(words), table
 
 // Where this configuration is, or where it would go. One with another hash is not looked at, since
 // it hardly ever lies in a cache.
-std::size_t ConfigurationStore::place_of(const std::uint64_t* words, std::uint32_t hash) const {
+std::size_t ConfigurationStore::find_slot(const std::uint64_t* words, std::uint32_t hash) const {
   std::size_t place = hash & (table_.size() - 1);
   while (table_[place].number != 0 &&
          (table_[place].hash != hash ||
@@ -32,11 +32,11 @@ std::uint32_t ConfigurationStore::hash_of(const std::uint64_t* words) const {
 
 std::uint32_t ConfigurationStore::insert(const std::uint64_t* words) {
   const std::uint32_t hash = hash_of(words);
-  std::size_t place = place_of(words, hash);
+  std::size_t place = find_slot(words, hash);
   if (table_[place].number != 0) return known;
   if ((size_ + 1) * 3 > table_.size() * 2) {
     grow();
-    place = place_of(words, hash);
+    place = find_slot(words, hash);
   }
   words_.insert(words_.end(), words, words + width_);
   table_[place] = {hash, static_cast<std::uint32_t>(++size_)};

@@ -24,7 +24,7 @@ class ConfigurationStore {
   std::uint32_t insert(const std::uint64_t* words);
   // Returns the number of a configuration, which must have been inserted.
   std::uint32_t number_of(const std::uint64_t* words) const {
-    return table_[place_of(words, hash_of(words))].number - 1;
+    return table_[find_slot(words, hash_of(words))].number - 1;
   }
   const std::uint64_t* at(std::uint32_t number) const { return words_.data() + number * width_; }
   std::size_t size() const { return size_; }
@@ -37,7 +37,7 @@ class ConfigurationStore {
     std::uint32_t hash = 0;
     std::uint32_t number = 0;  // the configuration's number plus 1; 0 marks a free slot
   };
-  std::size_t place_of(const std::uint64_t* words, std::uint32_t hash) const;
+  std::size_t find_slot(const std::uint64_t* words, std::uint32_t hash) const;
   std::uint32_t hash_of(const std::uint64_t* words) const;
   void grow();
 

@@ -42,7 +42,7 @@ class CoreShrinker {
 
   // Looks for a violation that needs no full search, such as a stale read, and returns when its
   // last operation completed. Returns nullopt if it cannot prove one within the limits.
-  std::optional<std::int64_t> obviously_stuck_at() {
+  std::optional<std::int64_t> find_obvious_violation() {
     if (!model_.remembers_only_last_write()) return std::nullopt;
     obvious_ = graph_.obvious_contradiction();
     if (obvious_.empty() || !fails(obvious_)) {
@@ -70,7 +70,7 @@ class CoreShrinker {
     }
     if (!known.empty() && fails(known)) {
       numbers.assign(known.begin(), known.end());
-    } else if (obviously_stuck_at()) {
+    } else if (find_obvious_violation()) {
       numbers = obvious_;
     } else if (std::vector<std::uint32_t> earlier = without(numbers, later);
                !earlier.empty() && fails(earlier)) {
@@ -78,8 +78,9 @@ class CoreShrinker {
     }
     while (shrink_once(numbers)) {
     }
-    const bool was_all_tried =
-        numbers.size() == 1 || std::ranges::all_of(numbers, [&](auto one) { return may_go(one); });
+    const bool was_all_tried = numbers.size() == 1 || std::ranges::all_of(numbers, [&](auto one) {
+                                 return can_drop(one);
+                               });
     return {std::move(numbers), is_minimal_ && was_all_tried, steps_};
   }
 
@@ -107,7 +108,7 @@ class CoreShrinker {
         const std::size_t length = std::min(chunk, numbers.size() - at);
         const auto dropped = std::span(numbers).subspan(at, length);
         std::vector<std::uint32_t> rest;
-        if (std::ranges::any_of(dropped, [&](auto number) { return may_go(number); })) {
+        if (std::ranges::any_of(dropped, [&](auto number) { return can_drop(number); })) {
           rest = without(numbers, dropped);
         }
         if (rest.size() < numbers.size() && !rest.empty() && fails_if_new(rest)) {
@@ -120,7 +121,7 @@ class CoreShrinker {
     return numbers.size() < before && is_minimal_;
   }
 
-  bool may_go(std::uint32_t number) const {
+  bool can_drop(std::uint32_t number) const {
     const auto& command = intervals_[number].command;
     return model_.remembers_only_last_write() || model_.is_pure(command) || model_.element(command);
   }
@@ -204,13 +205,13 @@ class CoreShrinker {
 
   bool fails(std::span<const std::uint32_t> numbers) {
     if (is_over()) return false;
-    const Decision decision = decide_part(numbers, limits_.after(steps_, most_));
+    const Decision decision = decide_part(numbers, limits_.after(steps_, max_steps_));
     const SearchResult& result = decision.result;
     steps_ += decision.cost();
     if (!is_decision(result.end)) is_minimal_ = false;
     if (result.end != SearchEnd::impossible) return false;
     // A subset that takes far longer to decide than this one is unlikely to show the violation.
-    most_ = std::max(min_steps, 8 * result.steps);
+    max_steps_ = std::max(min_steps, 8 * result.steps);
     return true;
   }
 
@@ -225,7 +226,7 @@ class CoreShrinker {
 
   std::vector<std::uint32_t> obvious_;
   std::set<std::vector<std::uint32_t>> passed_;  // parts in which no contradiction was found
-  std::uint64_t most_ = ~std::uint64_t{0};       // the step limit for one candidate
+  std::uint64_t max_steps_ = ~std::uint64_t{0};  // the step limit for one candidate
   std::uint64_t steps_ = 0;
   bool is_minimal_ = true;
 };

@@ -89,7 +89,7 @@ class ElementCoreShrinker {
     core.elements = {elements.begin(), elements.end()};
     core.is_projected = elements.size() < all.size();
     core.operations = std::move(operations_);
-    drop_looks(core);
+    drop_reads(core);
     core.is_minimal = is_minimal_;
     return core;
   }
@@ -139,7 +139,7 @@ class ElementCoreShrinker {
     return is_over;
   }
 
-  void drop_looks(ElementCore& core) {
+  void drop_reads(ElementCore& core) {
     std::vector<std::size_t> looks;
     for (std::size_t i = 0; i < core.operations.size(); ++i) {
       if (core.operations[i].f == "read" || core.operations[i].f == "contains") looks.push_back(i);
@@ -162,13 +162,13 @@ class ElementCoreShrinker {
     std::vector<const Operation*> pointers;
     for (const Operation& operation : operations) pointers.push_back(&operation);
     const auto intervals = intervals_of(*model, std::span<const Operation* const>(pointers));
-    const Decision decision = decide(*model, intervals, limits_.after(steps_, most_));
+    const Decision decision = decide(*model, intervals, limits_.after(steps_, max_steps_));
     const SearchResult& result = decision.result;
     steps_ += decision.cost() + operations.size();
     is_minimal_ = is_minimal_ && is_decision(result.end);
     if (result.end != SearchEnd::impossible) return false;
     // A subset that takes far longer to decide than this one is unlikely to show the violation.
-    most_ = std::max(min_steps, 8 * result.steps);
+    max_steps_ = std::max(min_steps, 8 * result.steps);
     return true;
   }
 
@@ -177,7 +177,7 @@ class ElementCoreShrinker {
   std::vector<Operation> operations_;
   const ModelFactory& models_;
   SearchLimits limits_;
-  std::uint64_t most_ = ~std::uint64_t{0};  // the step limit for one candidate
+  std::uint64_t max_steps_ = ~std::uint64_t{0};  // the step limit for one candidate
   std::uint64_t steps_ = 0;
   bool is_minimal_ = true;
 };

@@ -157,7 +157,7 @@ std::optional<Decision> decide_growing_register(AnyModel& model,
       return decision;
     }
     frontier_steps = turn.steps;
-    first = general.go_on(limits.after(frontier_steps, long_turn));
+    first = general.resume(limits.after(frontier_steps, long_turn));
   }
   first.steps += frontier_steps;
   if (is_decision(first.end)) {

@@ -26,7 +26,7 @@ bool lacked_memory(const ObjectResult& result) {
 }
 
 void judge_round(std::span<const std::size_t> keys, std::span<ObjectResult> results,
-                 const SearchLimits& limits, unsigned threads, const JudgeKey& judge) {
+                 const SearchLimits& limits, unsigned threads, const KeyCheckFunction& judge) {
   const std::size_t at_a_time = std::clamp<std::size_t>(threads, 1, keys.size());
   const SearchLimits shared{limits.steps, limits.bytes / at_a_time, limits.stop};
   const auto attempt = [&](std::size_t key, const SearchLimits& granted) {
@@ -61,7 +61,7 @@ bool is_contradiction(const ObjectResult& result) {
 }
 
 void judge_in_rounds(std::span<ObjectResult> results, const CheckBudget& budget,
-                     const std::stop_token& stop, const JudgeKey& judge) {
+                     const std::stop_token& stop, const KeyCheckFunction& judge) {
   std::vector<std::size_t> pending(results.size());
   std::iota(pending.begin(), pending.end(), std::size_t{0});
   std::uint64_t last_steps = 0;

@@ -17,12 +17,12 @@
 namespace faultrig {
 
 // Checks the key at this index within the limits, updates its result, and adds to its steps.
-using JudgeKey = std::function<void(std::size_t key, const SearchLimits& limits)>;
+using KeyCheckFunction = std::function<void(std::size_t key, const SearchLimits& limits)>;
 
 // Calls `judge` on the undecided keys until all are decided, one is invalid, or the budget is
 // spent. `results` has an entry for each key.
 void judge_in_rounds(std::span<ObjectResult> results, const CheckBudget& budget,
-                     const std::stop_token& stop, const JudgeKey& judge);
+                     const std::stop_token& stop, const KeyCheckFunction& judge);
 
 // Returns the total number of steps spent on all keys.
 std::uint64_t steps_of(std::span<const ObjectResult> results);

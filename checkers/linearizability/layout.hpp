@@ -46,7 +46,7 @@ class SlotCursor {
   // Returns the unplaced operation that completes first. Requires !is_done().
   std::uint32_t due() const { return layout_.by_completion[at_]; }
   // Returns the slot's current or next operation, or `none` if that is placed or does not exist.
-  std::uint32_t left_in(std::uint32_t slot, const std::uint64_t* placed) const {
+  std::uint32_t unplaced_in(std::uint32_t slot, const std::uint64_t* placed) const {
     return is_in(slot, placed) ? SlotLayout::none : current_[slot];
   }
   // Marks the operation as placed, advances the cursor, and returns by how many completions.

@@ -38,22 +38,24 @@ CollectionOperation collection_operation(const ListModel& model, const ListModel
 
 // Implements AnyModel by forwarding to an M, with defaults for the optional functions.
 template <Model M>
-class ModelBehind final : public AnyModel {
+class ModelAdapter final : public AnyModel {
  public:
   template <typename... Arguments>
-  explicit ModelBehind(const Arguments&... arguments) : model_(arguments...) {}
+  explicit ModelAdapter(const Arguments&... arguments) : model_(arguments...) {}
 
   Command compile(const Operation& operation) override { return packed(model_.compile(operation)); }
   ModelState initial() const override { return model_.initial(); }
   std::optional<ModelState> step(ModelState state, const Command& command) override {
-    return model_.step(state, own(command));
+    return model_.step(state, unpacked(command));
   }
   std::optional<ModelState> step_within(ModelState state, const Command& command,
                                         std::int64_t invoked_at, std::int64_t deadline) override {
-    if constexpr (requires { model_.step_within(state, own(command), invoked_at, deadline); }) {
-      return model_.step_within(state, own(command), invoked_at, deadline);
+    if constexpr (requires {
+                    model_.step_within(state, unpacked(command), invoked_at, deadline);
+                  }) {
+      return model_.step_within(state, unpacked(command), invoked_at, deadline);
     } else {
-      return model_.step(state, own(command));
+      return model_.step(state, unpacked(command));
     }
   }
   bool cares_when() const override {
@@ -63,34 +65,36 @@ class ModelBehind final : public AnyModel {
       return false;
     }
   }
-  bool is_pure(const Command& command) const override { return model_.is_pure(own(command)); }
-  bool is_blind(const Command& command) const override { return model_.is_blind(own(command)); }
+  bool is_pure(const Command& command) const override { return model_.is_pure(unpacked(command)); }
+  bool is_blind(const Command& command) const override {
+    return model_.is_blind(unpacked(command));
+  }
   bool remembers_only_last_write() const override { return model_.remembers_only_last_write(); }
   std::optional<ModelState> observed(const Command& command) const override {
-    return model_.observed(own(command));
+    return model_.observed(unpacked(command));
   }
   std::optional<ModelState> written(const Command& command) const override {
-    return model_.written(own(command));
+    return model_.written(unpacked(command));
   }
   std::optional<std::uint32_t> element(const Command& command) const override {
-    return model_.element(own(command));
+    return model_.element(unpacked(command));
   }
   std::string refusal(ModelState state, const Command& command) const override {
-    return model_.refusal(state, own(command));
+    return model_.refusal(state, unpacked(command));
   }
   std::string describe(ModelState state) const override { return model_.describe(state); }
   std::size_t bytes() const override { return model_.bytes(); }
 
   std::optional<ModelState> excluded(const Command& command) const override {
-    if constexpr (requires { model_.excluded(own(command)); }) {
-      return model_.excluded(own(command));
+    if constexpr (requires { model_.excluded(unpacked(command)); }) {
+      return model_.excluded(unpacked(command));
     } else {
       return std::nullopt;
     }
   }
   std::optional<ModelState> appended(const Command& command) const override {
-    if constexpr (requires { model_.appended(own(command)); }) {
-      return model_.appended(own(command));
+    if constexpr (requires { model_.appended(unpacked(command)); }) {
+      return model_.appended(unpacked(command));
     } else {
       return std::nullopt;
     }
@@ -119,7 +123,7 @@ class ModelBehind final : public AnyModel {
     }
   }
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const override {
-    if constexpr (has_parts) model_.add_accesses(own(command), accesses);
+    if constexpr (has_parts) model_.add_accesses(unpacked(command), accesses);
   }
 
   std::int64_t part_in(ModelState state, std::uint32_t part) const override {
@@ -147,7 +151,7 @@ class ModelBehind final : public AnyModel {
   }
   CollectionOperation as_collection(const Command& command) const override {
     if constexpr (is_collection) {
-      return collection_operation(model_, own(command));
+      return collection_operation(model_, unpacked(command));
     } else {
       return {};
     }
@@ -187,7 +191,7 @@ class ModelBehind final : public AnyModel {
   static constexpr bool is_collection = collection_kind<M> != CollectionKind::none;
   static_assert(std::is_trivially_copyable_v<Own> && sizeof(Own) <= sizeof(Command));
 
-  static Own own(const Command& words) {
+  static Own unpacked(const Command& words) {
     Own command;
     std::memcpy(&command, &words, sizeof(Own));
     return command;
@@ -200,9 +204,9 @@ class ModelBehind final : public AnyModel {
 template <Model M>
 std::unique_ptr<AnyModel> make_model(const std::string& name, const Value& initial) {
   if constexpr (std::is_constructible_v<M, const std::string&, const Value&>) {
-    return std::make_unique<ModelBehind<M>>(name, initial);
+    return std::make_unique<ModelAdapter<M>>(name, initial);
   } else {
-    return std::make_unique<ModelBehind<M>>(initial);
+    return std::make_unique<ModelAdapter<M>>(initial);
   }
 }
 

@@ -58,7 +58,7 @@ class ModelChecker final : public ObjectJudge {
       if (!is_decision(found.end)) return std::nullopt;
       order = std::move(found.order);
     }
-    const std::string wrong = what_is_wrong_with(order, intervals, *model);
+    const std::string wrong = linearization_error(order, intervals, *model);
     if (!wrong.empty()) {
       throw std::logic_error(fmt::format("{}: the procedure \"{}\" produced an invalid order: {}",
                                          name_of(subhistory), result.procedure, wrong));
@@ -112,7 +112,7 @@ class ModelChecker final : public ObjectJudge {
     if (limits.stop.stop_requested()) return;
     const SearchLimits little = limits.after(0, std::max<std::uint64_t>(limits.steps / 8, 1000));
     CoreShrinker shrinker(model, intervals, little);
-    const auto stuck_at = shrinker.obviously_stuck_at();
+    const auto stuck_at = shrinker.find_obvious_violation();
     result.steps += shrinker.steps();
     if (!stuck_at) return;
     result.is_decided = true;

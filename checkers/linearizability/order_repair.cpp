@@ -48,13 +48,13 @@ OrderRepair::OrderRepair(AnyModel& model, std::span<const Interval> intervals)
     std::ranges::stable_sort(part.entries, {}, &Entry::at);
     std::uint32_t value = part.initial;
     for (const Entry& entry : part.entries) {
-      note(entry.access, value);
+      check_read(entry.access, value);
       if (accesses_[entry.access].written != none) value = accesses_[entry.access].written;
     }
   }
 }
 
-std::uint64_t OrderRepair::below(std::uint64_t bound) {
+std::uint64_t OrderRepair::random_below(std::uint64_t bound) {
   ++draws_;
   return hash_of_words(&draws_, 1) % std::max<std::uint64_t>(bound, 1);
 }
@@ -92,7 +92,7 @@ std::uint32_t OrderRepair::value_before(const Part& part, std::size_t index,
 }
 
 // An access finds this value.
-void OrderRepair::note(std::uint32_t access, std::uint32_t found) {
+void OrderRepair::check_read(std::uint32_t access, std::uint32_t found) {
   Access& one = accesses_[access];
   const bool is_wrong = one.seen != none && one.seen != found && moments_[one.interval] != never;
   if (is_wrong == (one.place_in_wrong != none)) return;
@@ -108,12 +108,12 @@ void OrderRepair::note(std::uint32_t access, std::uint32_t found) {
 }
 
 // At all who may find something else since an entry came or went here.
-void OrderRepair::look_again(const Part& part, std::size_t index) {
+void OrderRepair::recheck_reads(const Part& part, std::size_t index) {
   std::uint32_t value = value_before(part, index, none);
   for (std::size_t i = index; i < part.entries.size(); ++i) {
     ++looked_at_;
     const std::uint32_t access = part.entries[i].access;
-    note(access, value);
+    check_read(access, value);
     if (accesses_[access].written == none) continue;
     if (i > index) return;
     value = accesses_[access].written;
@@ -137,7 +137,7 @@ void OrderRepair::move(std::uint32_t interval, Moment to) {
   }
   moments_[interval] = to;
   for (std::size_t i = 0; i < places_.size(); ++i) {
-    look_again(parts_[accesses_[begin + i / 2].part], places_[i]);
+    recheck_reads(parts_[accesses_[begin + i / 2].part], places_[i]);
   }
 }
 
@@ -202,8 +202,8 @@ OrderRepair::Choice OrderRepair::best_moment(std::uint32_t interval, Moment from
     cost += change.cost;
   }
   if (gaps_.empty()) return {moments_[interval], never};
-  const auto [begin, length] = gaps_[below(gaps_.size())];
-  const auto within = static_cast<Moment>(below(static_cast<std::uint64_t>(length - 1)));
+  const auto [begin, length] = gaps_[random_below(gaps_.size())];
+  const auto within = static_cast<Moment>(random_below(static_cast<std::uint64_t>(length - 1)));
   return {begin + 1 + within, minimum};
 }
 
@@ -221,7 +221,8 @@ void OrderRepair::improve(std::uint32_t interval, std::uint32_t reader) {
     if (staying.cost < best.cost) best = staying;
   }
   if (intervals_[reader].is_certain()) {
-    const Moment earlier = below(4) == 0 ? moments_an_event << below(8) : moments_an_event;
+    const Moment earlier =
+        random_below(4) == 0 ? moments_an_event << random_below(8) : moments_an_event;
     const Moment from = std::max(begin_of(interval), begin_of(reader) - earlier);
     const Choice fetched =
         from < end_of(reader) ? best_moment(interval, from, end_of(reader)) : best;
@@ -238,7 +239,7 @@ std::uint32_t OrderRepair::some_unknown_write(const Access& reader) {
       [&](std::uint32_t access) { return intervals_[accesses_[access].interval].invoked_at; });
   const auto begun = static_cast<std::size_t>(late - unknown.begin());
   if (begun == 0) return none;
-  return unknown[begun - 1 - below(std::min(begun, std::size_t{2} << below(8)))];
+  return unknown[begun - 1 - random_below(std::min(begun, std::size_t{2} << random_below(8)))];
 }
 
 // A writer of the value that was seen: an interval that stands nearby or is unknown. None where a
@@ -246,14 +247,14 @@ std::uint32_t OrderRepair::some_unknown_write(const Access& reader) {
 std::uint32_t OrderRepair::some_writer(std::uint32_t read) {
   const Access& reader = accesses_[read];
   const Part& part = parts_[reader.part];
-  const std::uint32_t unknown = below(4) == 0 ? some_unknown_write(reader) : none;
+  const std::uint32_t unknown = random_below(4) == 0 ? some_unknown_write(reader) : none;
   if (unknown != none && accesses_[unknown].written == reader.seen) {
     return accesses_[unknown].interval;
   }
   const std::size_t index = index_of(read);
   for (int draw = 0; draw < 16; ++draw) {
-    const std::size_t distance = 1 + below(std::uint64_t{4} << below(4));
-    const std::size_t at = below(2) == 0 ? index - distance : index + distance;
+    const std::size_t distance = 1 + random_below(std::uint64_t{4} << random_below(4));
+    const std::size_t at = random_below(2) == 0 ? index - distance : index + distance;
     if (at >= part.entries.size()) continue;
     const Access& other = accesses_[part.entries[at].access];
     if (other.written == reader.seen) return other.interval;
@@ -282,22 +283,23 @@ void OrderRepair::repair(std::uint32_t read) {
   // Others make room, or just move on at no cost.
   improve(accesses_[neighbour_of(read)].interval, reader);
   improve(accesses_[neighbour_of(neighbour_of(read))].interval, reader);
-  if (!is_mended() && ++accesses_[read].weight > max_weight) shake(reader);
+  if (!is_mended() && ++accesses_[read].weight > max_weight) randomize_around(reader);
 }
 
 // Some access near it in its part, or another of that one's operation.
 std::uint32_t OrderRepair::neighbour_of(std::uint32_t access) {
   const std::vector<Entry>& entries = parts_[accesses_[access].part].entries;
-  const std::size_t at = index_of(access) + below(2 * farthest_neighbour + 1) - farthest_neighbour;
+  const std::size_t at =
+      index_of(access) + random_below(2 * farthest_neighbour + 1) - farthest_neighbour;
   const std::uint32_t interval =
       accesses_[at < entries.size() ? entries[at].access : access].interval;
   const std::uint32_t first = first_access_[interval];
-  return first + static_cast<std::uint32_t>(below(first_access_[interval + 1] - first));
+  return first + static_cast<std::uint32_t>(random_below(first_access_[interval + 1] - first));
 }
 
 // Begins anew with the operations around one.
-void OrderRepair::shake(std::uint32_t interval) {
-  const std::size_t around = farthest_neighbour << below(3);
+void OrderRepair::randomize_around(std::uint32_t interval) {
+  const std::size_t around = farthest_neighbour << random_below(3);
   const std::size_t end = std::min(intervals_.size(), interval + around);
   for (auto i = static_cast<std::uint32_t>(interval - std::min<std::size_t>(interval, around));
        i < end; ++i) {
@@ -306,8 +308,8 @@ void OrderRepair::shake(std::uint32_t interval) {
     }
     if (!intervals_[i].is_certain()) continue;
     const auto half = static_cast<std::uint64_t>(end_of(i) - begin_of(i)) / 2;
-    const std::uint64_t first = below(half);
-    move(i, begin_of(i) + static_cast<Moment>(first + below(half)));
+    const std::uint64_t first = random_below(half);
+    move(i, begin_of(i) + static_cast<Moment>(first + random_below(half)));
   }
 }
 
@@ -327,7 +329,7 @@ std::optional<SearchResult> OrderRepair::finish(SearchEnd end) {
     if (moments_[i] != never) result.order.push_back(i);
   }
   std::ranges::stable_sort(result.order, {}, [&](std::uint32_t i) { return moments_[i]; });
-  if (!what_is_wrong_with(result.order, intervals_, model_).empty()) return std::nullopt;
+  if (!linearization_error(result.order, intervals_, model_).empty()) return std::nullopt;
   return result;
 }
 
@@ -338,7 +340,7 @@ std::optional<SearchResult> OrderRepair::run(const SearchLimits& limits) {
     if (steps() > limits.steps) return finish(SearchEnd::steps_spent);
     if (limits.stop.stop_requested()) return finish(SearchEnd::stopped);
     ++looked_at_;
-    repair(wrong_[below(wrong_.size())]);
+    repair(wrong_[random_below(wrong_.size())]);
   }
   return finish(SearchEnd::linearizable);
 }

@@ -73,15 +73,15 @@ class OrderRepair {
     std::int64_t cost;
   };
 
-  std::uint64_t below(std::uint64_t bound);
+  std::uint64_t random_below(std::uint64_t bound);
   Moment begin_of(std::uint32_t interval) const;
   Moment end_of(std::uint32_t interval) const;
   static std::size_t first_at(const Part& part, Moment moment);
   std::size_t index_of(std::uint32_t access) const;
   std::uint32_t value_before(const Part& part, std::size_t index, std::uint32_t without);
 
-  void note(std::uint32_t access, std::uint32_t found);
-  void look_again(const Part& part, std::size_t index);
+  void check_read(std::uint32_t access, std::uint32_t found);
+  void recheck_reads(const Part& part, std::size_t index);
   void move(std::uint32_t interval, Moment to);
 
   std::int64_t add_changes(std::uint32_t access, Moment from, Moment until);
@@ -90,7 +90,7 @@ class OrderRepair {
   std::uint32_t some_unknown_write(const Access& reader);
   std::uint32_t some_writer(std::uint32_t read);
   std::uint32_t neighbour_of(std::uint32_t access);
-  void shake(std::uint32_t interval);
+  void randomize_around(std::uint32_t interval);
   void repair(std::uint32_t read);
 
   std::size_t bytes() const;

@@ -5,7 +5,7 @@
 
 namespace faultrig {
 
-SearchResult search_impatiently_first(
+SearchResult search_short_window_first(
     std::span<const Interval> intervals, const SearchLimits& limits,
     const std::function<SearchResult(const SearchLimits&, PendingWindow)>& search) {
   // Measured, not derived.

@@ -22,17 +22,17 @@ namespace faultrig {
 struct PendingWindow {
   std::int64_t events = Operation::never;  // the window's length in events; `never` for no limit
 
-  bool is_endless() const { return events == Operation::never; }
+  bool is_unlimited() const { return events == Operation::never; }
   // Returns whether the window of an operation invoked at `invoked_at` has closed by event `now`.
   bool is_over(std::int64_t invoked_at, std::int64_t now) const {
-    return !is_endless() && invoked_at + events < now;
+    return !is_unlimited() && invoked_at + events < now;
   }
 };
 
 // Runs `search` with a short window and part of the budget, and then with an unlimited window if
 // that found no linearization. Skips the first attempt if few outcomes are unknown. The result
 // counts the steps of both.
-SearchResult search_impatiently_first(
+SearchResult search_short_window_first(
     std::span<const Interval> intervals, const SearchLimits& limits,
     const std::function<SearchResult(const SearchLimits&, PendingWindow)>& search);
 

@@ -45,10 +45,10 @@ class ProgramOrderSearch {
 
   // Runs the search. SearchEnd::linearizable here means sequentially consistent.
   SearchResult run() {
-    place_what_changes_nothing();
+    place_pure_operations();
     enter();
     for (std::uint64_t turn = 0; left_ > 0 && !frames_.empty(); ++turn) {
-      if (turn % 1024 == 0) weigh_models();
+      if (turn % 1024 == 0) update_model_bytes();
       if (steps_ > limits_.steps) return finish(SearchEnd::steps_spent);
       if (bytes() > limits_.bytes) return finish(SearchEnd::memory_spent);
       if (limits_.stop.stop_requested()) return finish(SearchEnd::stopped);
@@ -59,7 +59,7 @@ class ProgramOrderSearch {
         continue;
       }
       place(frame.candidates[frame.next++]);
-      place_what_changes_nothing();
+      place_pure_operations();
       switch (seen_.insert(words_)) {
         case ConfigurationSet::Insertion::added:
           enter();
@@ -130,7 +130,7 @@ class ProgramOrderSearch {
     set(process, get(process) + 1);
     left_ -= step.interval->is_certain() ? 1 : 0;
   }
-  void place_what_changes_nothing() {
+  void place_pure_operations() {
     for (bool again = true; again;) {
       again = false;
       for (std::size_t process = 0; process < programs_.size(); ++process) {
@@ -175,7 +175,7 @@ class ProgramOrderSearch {
     return seen_.peak_bytes() + frames_.size() * frame + model_bytes_;
   }
   // Updates `model_bytes_`. It is called rarely, since there may be thousands of models.
-  void weigh_models() {
+  void update_model_bytes() {
     model_bytes_ = 0;
     for (const Object& object : objects_) model_bytes_ += object.model->bytes();
   }

@@ -115,7 +115,7 @@ struct DequeuesOnly {
 void add_dequeue(DequeuesOnly& queue, const Interval& interval, std::uint32_t number,
                  DequeueModel::Command command) {
   queue.dequeues.push_back(interval);
-  queue.dequeues.back().command = ModelBehind<DequeueModel>::packed(command);
+  queue.dequeues.back().command = ModelAdapter<DequeueModel>::packed(command);
   queue.commands.push_back(command);
   queue.numbers.push_back(number);
 }
@@ -353,14 +353,14 @@ std::optional<Decision> decide_queue_by_dequeues(const AnyModel& model,
                            queue.commands.back().kind == DequeueKind::take_unknown;
   if (!has_guesses) return std::nullopt;
   const auto search = [&](const SearchLimits& within, PendingWindow pending_window) {
-    ModelBehind<DequeueModel> dequeues(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty,
-                                       pending_window);
+    ModelAdapter<DequeueModel> dequeues(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty,
+                                        pending_window);
     SearchResult result = Search(dequeues, queue.dequeues, within, pending_window).run();
     DequeueModel again(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty, pending_window);
     result.order = WholeOrder(queue, again).of(result.order, result.end == SearchEnd::linearizable);
     return result;
   };
-  return Decision{search_impatiently_first(intervals, limits, search), "search of dequeues", {}};
+  return Decision{search_short_window_first(intervals, limits, search), "search of dequeues", {}};
 }
 
 }  // namespace faultrig

@@ -35,7 +35,8 @@ void sum_all_sets(std::span<const std::uint32_t> members, const SumWeights& weig
 
 }  // namespace
 
-ReadToRead::ReadToRead(AnyModel& model, std::span<const Interval> intervals, SumWeights weights)
+ReadToReadSearch::ReadToReadSearch(AnyModel& model, std::span<const Interval> intervals,
+                                   SumWeights weights)
     : model_(model),
       intervals_(intervals),
       weights_(std::move(weights)),
@@ -64,13 +65,13 @@ ReadToRead::ReadToRead(AnyModel& model, std::span<const Interval> intervals, Sum
   if (layers_.size() == 1) last_ = 0;
 }
 
-void ReadToRead::go_to(std::uint32_t node) {
+void ReadToReadSearch::go_to(std::uint32_t node) {
   std::copy_n(seen_.at(node), words_.size(), words_.begin());
   cursor_.move_to(words_[0]);
 }
 
 // What is not placed and began before the deadline. Requires that some read is not placed.
-void ReadToRead::find_open() {
+void ReadToReadSearch::find_open() {
   reads_.clear();
   transfers_.clear();
   deadline_ = Operation::never;
@@ -82,7 +83,7 @@ void ReadToRead::find_open() {
   const std::int64_t frontier = intervals_[certain_[cursor_.due()]].completed_at;
   const auto begin_of = [&](std::uint32_t interval) { return intervals_[interval].invoked_at; };
   for (std::uint32_t slot = 0; slot < layout_.slots(); ++slot) {
-    const std::uint32_t number = cursor_.left_in(slot, words_.data() + 1);
+    const std::uint32_t number = cursor_.unplaced_in(slot, words_.data() + 1);
     if (number != none && begin_of(certain_[number]) < frontier) take(certain_[number]);
   }
   auto later = std::ranges::upper_bound(certain_, frontier, {}, begin_of);
@@ -92,7 +93,7 @@ void ReadToRead::find_open() {
 }
 
 // The last of those that have begun and are not placed.
-void ReadToRead::add_unknown_transfers() {
+void ReadToReadSearch::add_unknown_transfers() {
   const std::size_t certain = transfers_.size();
   const auto begun = std::ranges::upper_bound(
       unknown_, deadline_, {}, [&](std::uint32_t number) { return intervals_[number].invoked_at; });
@@ -109,7 +110,7 @@ void ReadToRead::add_unknown_transfers() {
 }
 
 // False where that leaves some out.
-bool ReadToRead::keep_first_transfers(std::size_t most) {
+bool ReadToReadSearch::keep_first_transfers(std::size_t most) {
   const bool are_all = transfers_.size() <= most;
   for (; transfers_.size() > most; transfers_.pop_back()) {
     horizon_ = std::min(horizon_, intervals_[transfers_.back()].completed_at);
@@ -118,7 +119,7 @@ bool ReadToRead::keep_first_transfers(std::size_t most) {
 }
 
 // The open transfers that have to come before whatever begins then.
-std::uint32_t ReadToRead::ended_before(std::int64_t moment) const {
+std::uint32_t ReadToReadSearch::ended_before(std::int64_t moment) const {
   std::uint32_t ended = 0;
   for (std::size_t i = 0; i < transfers_.size(); ++i) {
     if (intervals_[transfers_[i]].completed_at < moment) ended |= 1U << i;
@@ -126,19 +127,19 @@ std::uint32_t ReadToRead::ended_before(std::int64_t moment) const {
   return ended;
 }
 
-std::int64_t ReadToRead::last_begin(std::uint32_t transfers, std::uint32_t read) const {
+std::int64_t ReadToReadSearch::last_begin(std::uint32_t transfers, std::uint32_t read) const {
   const std::uint32_t last = transfers == 0 ? read : transfers_[std::bit_width(transfers) - 1];
   return std::max(intervals_[read].invoked_at, intervals_[last].invoked_at);
 }
 
 // Whether these may come next without anything else.
-bool ReadToRead::is_link(std::uint32_t transfers, std::uint32_t read) const {
+bool ReadToReadSearch::is_link(std::uint32_t transfers, std::uint32_t read) const {
   const std::int64_t moment = last_begin(transfers, read);
   return moment < horizon_ && (ended_before(moment) & ~transfers) == 0;
 }
 
 // Whether one of them is equal to another that has begun by then, and ends first.
-bool ReadToRead::has_better_twin(std::uint32_t transfers, std::uint32_t read) const {
+bool ReadToReadSearch::has_better_twin(std::uint32_t transfers, std::uint32_t read) const {
   const std::int64_t moment = last_begin(transfers, read);
   for (std::uint32_t rest = transfers; rest != 0; rest &= rest - 1) {
     const std::uint32_t better = twins_[std::countr_zero(rest)] & ~transfers;
@@ -149,22 +150,22 @@ bool ReadToRead::has_better_twin(std::uint32_t transfers, std::uint32_t read) co
   return false;
 }
 
-void ReadToRead::wait(std::size_t layer, const Waiting& waiting) {
+void ReadToReadSearch::wait(std::size_t layer, const Waiting& waiting) {
   layers_[layer].push_back(waiting);
   std::ranges::push_heap(layers_[layer], std::greater<>());
 }
 
-void ReadToRead::link(const Waiting& from, std::uint32_t transfers, std::uint32_t read) {
+void ReadToReadSearch::link(const Waiting& from, std::uint32_t transfers, std::uint32_t read) {
   go_to(from.node);
-  Waiting next{.doubt = from.doubt - from.looks * doubt_a_look, .placed = from.placed};
+  Waiting next{.penalty = from.penalty - from.expansions * doubt_a_look, .placed = from.placed};
   const auto place = [&](std::uint32_t interval) {
     const std::uint32_t at = position_[interval];
     if (intervals_[interval].is_certain()) {
       cursor_.place(at, words_.data() + 1);
-      next.doubt += doubt_an_operation + rank_[at] - next.placed++;
+      next.penalty += doubt_an_operation + rank_[at] - next.placed++;
     } else {
       words_[unknown_words_ + at / 64] |= std::uint64_t{1} << (at % 64);
-      next.doubt += doubt_an_unknown_one;
+      next.penalty += doubt_an_unknown_one;
     }
   };
   for (std::uint32_t rest = transfers; rest != 0; rest &= rest - 1) {
@@ -185,7 +186,7 @@ void ReadToRead::link(const Waiting& from, std::uint32_t transfers, std::uint32_
 }
 
 // `sum`: the weight of the balances.
-void ReadToRead::link_all(const Waiting& from, std::uint64_t sum) {
+void ReadToReadSearch::link_all(const Waiting& from, std::uint64_t sum) {
   const std::size_t half = std::min(transfers_.size(), transfers_.size() / 2 + 2);
   sum_all_sets(std::span(transfers_).first(half), weights_, first_sums_);
   sum_all_sets(std::span(transfers_).subspan(half), weights_, second_sums_);
@@ -222,7 +223,7 @@ void ReadToRead::link_all(const Waiting& from, std::uint64_t sum) {
   }
 }
 
-void ReadToRead::expand(const Waiting& from) {
+void ReadToReadSearch::expand(const Waiting& from) {
   go_to(from.node);
   find_open();
   if (deadline_ > furthest_deadline_) {
@@ -230,14 +231,14 @@ void ReadToRead::expand(const Waiting& from) {
     furthest_ = from.node;
   }
   const std::uint64_t sum = from.node == 0 ? weights_.initial : weights_.of[nodes_[from.node].read];
-  const std::size_t room = transfers_at_first + transfers_each_look * from.looks;
+  const std::size_t room = transfers_at_first + transfers_each_look * from.expansions;
   const bool are_all = keep_first_transfers(room);
   for (const std::uint32_t read : reads_) {
     if (weights_.of[read] == sum && is_link(0, read)) return link(from, 0, read);
   }
   if (!are_all && room >= max_transfers_per_link) has_left_out_ = true;
   if (!are_all && room < max_transfers_per_link) {
-    wait(layer_, {from.doubt + doubt_a_look, from.placed, from.node, from.looks + 1});
+    wait(layer_, {from.penalty + doubt_a_look, from.placed, from.node, from.expansions + 1});
   }
   twins_.assign(transfers_.size(), 0);
   for (std::size_t i = 0; i < transfers_.size(); ++i) {
@@ -255,7 +256,7 @@ void ReadToRead::expand(const Waiting& from) {
 }
 
 // To a layer in which some wait, the further the more often it was in vain. False when none waits.
-bool ReadToRead::go_back() {
+bool ReadToReadSearch::backtrack() {
   ++setbacks_;
   const std::size_t back = std::size_t{4} << std::min<std::size_t>(setbacks_, 40);
   layer_ = deepest_ - std::min(deepest_, back);
@@ -265,7 +266,7 @@ bool ReadToRead::go_back() {
          !std::all_of(begin, begin + static_cast<std::ptrdiff_t>(deepest_) + 1, is_empty);
 }
 
-std::vector<std::uint32_t> ReadToRead::order_of(std::uint32_t node) {
+std::vector<std::uint32_t> ReadToReadSearch::order_of(std::uint32_t node) {
   std::vector<std::uint32_t> order;
   for (; node != 0; node = nodes_[node].parent) {
     go_to(nodes_[node].parent);
@@ -279,12 +280,12 @@ std::vector<std::uint32_t> ReadToRead::order_of(std::uint32_t node) {
   return order;
 }
 
-std::size_t ReadToRead::bytes() const {
+std::size_t ReadToReadSearch::bytes() const {
   return seen_.bytes() + nodes_.capacity() * (sizeof(Node) + sizeof(Waiting)) +
          intervals_.size() * sizeof(Interval);
 }
 
-std::optional<SearchResult> ReadToRead::finish(SearchEnd end) {
+std::optional<SearchResult> ReadToReadSearch::finish(SearchEnd end) {
   if (end == SearchEnd::impossible && has_left_out_) return std::nullopt;
   SearchResult result;
   result.end = end;
@@ -301,11 +302,11 @@ std::optional<SearchResult> ReadToRead::finish(SearchEnd end) {
   for (const std::uint32_t number : certain_) {
     if (!is_placed[number]) result.order.push_back(number);
   }
-  if (!what_is_wrong_with(result.order, intervals_, model_).empty()) return std::nullopt;
+  if (!linearization_error(result.order, intervals_, model_).empty()) return std::nullopt;
   return result;
 }
 
-std::optional<SearchResult> ReadToRead::run(const SearchLimits& limits) {
+std::optional<SearchResult> ReadToReadSearch::run(const SearchLimits& limits) {
   while (last_ == none) {
     if (bytes() > limits.bytes) return finish(SearchEnd::memory_spent);
     if (steps_ > limits.steps) return finish(SearchEnd::steps_spent);
@@ -322,7 +323,7 @@ std::optional<SearchResult> ReadToRead::run(const SearchLimits& limits) {
     taken_ = 0;
     if (layer_ < deepest_) {
       ++layer_;
-    } else if (!go_back()) {
+    } else if (!backtrack()) {
       return finish(SearchEnd::impossible);
     }
   }

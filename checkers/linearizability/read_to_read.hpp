@@ -35,10 +35,10 @@
 
 namespace faultrig {
 
-class ReadToRead {
+class ReadToReadSearch {
  public:
   // `weights` comes from `sum_weights`. Keeps references to the model and the intervals.
-  ReadToRead(AnyModel& model, std::span<const Interval> intervals, SumWeights weights);
+  ReadToReadSearch(AnyModel& model, std::span<const Interval> intervals, SumWeights weights);
 
   // Runs or resumes the search; steps of earlier calls count against the limits. Returns nullopt if
   // it has finished without proving anything.
@@ -55,10 +55,10 @@ class ReadToRead {
   };
   // A node that is queued for expansion.
   struct Waiting {
-    std::int64_t doubt = 0;    // lower values are expanded first
+    std::int64_t penalty = 0;  // lower values are expanded first
     std::uint32_t placed = 0;  // the number of certain operations placed
     std::uint32_t node = 0;
-    std::uint32_t looks = 0;  // how often it has been expanded
+    std::uint32_t expansions = 0;  // how often it has been expanded
     auto operator<=>(const Waiting&) const = default;
   };
 
@@ -74,7 +74,7 @@ class ReadToRead {
   void link(const Waiting& from, std::uint32_t transfers, std::uint32_t read);
   void link_all(const Waiting& from, std::uint64_t sum);
   void expand(const Waiting& from);
-  bool go_back();
+  bool backtrack();
 
   std::vector<std::uint32_t> order_of(std::uint32_t node);
   std::size_t bytes() const;

@@ -16,8 +16,8 @@ std::vector<std::size_t> group_sizes(std::span<const UnknownGroup> groups) {
 
 // What a configuration loses by an operation that may not have happened, and gains by each
 // completion that it gets past: so of equals the one that got further is next.
-constexpr std::int32_t unknown_cost = 2 * Surprise::bit;
-constexpr std::int32_t progress = Surprise::bit / 8;
+constexpr std::int32_t unknown_cost = 2 * SearchScore::bit;
+constexpr std::int32_t progress = SearchScore::bit / 8;
 // What it costs to keep one and to choose the next, in steps of the model.
 constexpr std::uint64_t steps_a_configuration = 4;
 
@@ -30,10 +30,10 @@ Search::Search(AnyModel& model, std::span<const Interval> intervals, const Searc
       limits_(limits),
       pending_window_(pending_window),
       certain_(certain_numbers(intervals)),
-      groups_(noticeable_groups(model, intervals)),
+      groups_(observable_unknown_groups(model, intervals)),
       kinds_(intervals),
-      surprise_(model, intervals),
-      towards_reads_(model, intervals),
+      scoring_(model, intervals),
+      transfer_hints_(model, intervals),
       needed_values_(model, intervals),
       reachable_sums_(model, intervals),
       layout_(certain_spans(intervals)),
@@ -72,8 +72,9 @@ std::optional<ModelState> Search::step(const Interval& interval) {
     if (!continues) return std::nullopt;
   }
   const auto after = model_.step_within(state(), command, interval.invoked_at, deadline());
-  if (after && towards_reads_.is_of_use() && !model_.is_pure(command)) {
-    towards_reads_.note(state(), *after, static_cast<std::uint32_t>(&interval - intervals_.data()));
+  if (after && transfer_hints_.is_applicable() && !model_.is_pure(command)) {
+    transfer_hints_.record_step(state(), *after,
+                                static_cast<std::uint32_t>(&interval - intervals_.data()));
   }
   return after;
 }
@@ -90,7 +91,7 @@ void Search::go_to(std::uint32_t node) {
   score_ = nodes_[node].score;
 }
 
-void Search::place_what_changes_nothing() {
+void Search::place_pure_operations() {
   const auto slots = static_cast<std::uint32_t>(layout_.slots());
   for (bool again = true; again && !is_done();) {
     again = false;
@@ -98,9 +99,9 @@ void Search::place_what_changes_nothing() {
       const std::uint32_t number = open_in(slot);
       if (number == none || !model_.is_pure(certain(number).command)) continue;
       const bool fits = step(certain(number)).has_value();
-      surprise_.note(certain_[number], fits);
+      scoring_.record_attempt(certain_[number], fits);
       if (!fits) continue;
-      score_ += surprise_.of(certain_[number]);
+      score_ += scoring_.reward_for(certain_[number]);
       place(number, state());
       again = true;
     }
@@ -156,7 +157,7 @@ void Search::collect_candidates() {
     if (number == none || has_better_twin(number)) continue;
     if (model_.is_pure(certain(number).command)) continue;  // it would have been placed
     const auto after = step(certain(number));
-    surprise_.note(certain_[number], after.has_value());
+    scoring_.record_attempt(certain_[number], after.has_value());
     if (after) candidates_.push_back({number, none, *after});
   }
   if (!groups_.empty()) note_wanted();
@@ -175,7 +176,7 @@ void Search::collect_candidates() {
 // `choice`: what it costs to place something that is not due yet.
 void Search::apply(const Candidate& candidate, std::int32_t choice) {
   if (candidate.certain != none) {
-    score_ += surprise_.of(certain_[candidate.certain]);
+    score_ += scoring_.reward_for(certain_[candidate.certain]);
     if (candidate.certain != cursor_.due()) score_ -= choice;
     place(candidate.certain, candidate.state);
   } else {
@@ -184,25 +185,26 @@ void Search::apply(const Candidate& candidate, std::int32_t choice) {
     counters_.increment(words_.data() + group_words_, candidate.group);
     set_head(candidate.state);
   }
-  place_what_changes_nothing();
+  place_pure_operations();
 }
 
 bool Search::is_hopeless() {
-  if ((!needed_values_.is_of_use() && !reachable_sums_.is_of_use()) || is_done()) return false;
+  if ((!needed_values_.is_applicable() && !reachable_sums_.is_applicable()) || is_done())
+    return false;
   open_.clear();
   for (std::uint32_t slot = 0; slot < layout_.slots(); ++slot) {
     if (const std::uint32_t number = open_in(slot); number != none) {
       open_.push_back(certain_[number]);
     }
   }
-  if (reachable_sums_.is_of_use()) {
+  if (reachable_sums_.is_applicable()) {
     return !reachable_sums_.can_be_reached(model_.part_in(state(), 0), open_, deadline());
   }
   return !needed_values_.can_be_written(state(), open_, deadline());
 }
 
-void Search::pass_over_old_unknown() {
-  if (pending_window_.is_endless() || is_done()) return;
+void Search::skip_expired_unknown() {
+  if (pending_window_.is_unlimited() || is_done()) return;
   for (std::uint32_t group = 0; group < groups_.size(); ++group) {
     for (std::uint32_t next = open_of(group);
          next != none && pending_window_.is_over(intervals_[next].invoked_at, deadline());
@@ -214,7 +216,7 @@ void Search::pass_over_old_unknown() {
 
 // Makes the present configuration a node, unless it is one.
 void Search::enter(std::uint32_t parent) {
-  pass_over_old_unknown();
+  skip_expired_unknown();
   const std::uint32_t number =
       parent != none && is_hopeless() ? ConfigurationStore::known : seen_.insert(words_.data());
   if (number == ConfigurationStore::known) {
@@ -235,9 +237,9 @@ void Search::enter(std::uint32_t parent) {
 }
 
 // Places what leads to a read. False where something does not fit after all.
-bool Search::place_way(const TowardsReads::Way& way, std::int32_t choice) {
+bool Search::place_transfers(const TransferHints::TransferSet& way, std::int32_t choice) {
   for (const std::uint32_t interval : way) {
-    if (interval == TowardsReads::none || is_done()) continue;
+    if (interval == TransferHints::none || is_done()) continue;
     const auto after = step(intervals_[interval]);
     if (!after) return false;
     const auto at = std::ranges::find_if(candidates_, [&](const Candidate& candidate) {
@@ -252,23 +254,23 @@ bool Search::place_way(const TowardsReads::Way& way, std::int32_t choice) {
 // Beside single operations, the few that lead from here to one of the reads that may come next.
 void Search::go_to_reads(std::uint32_t node, std::int32_t choice) {
   open_.clear();
-  ways_.clear();
+  transfer_sets_.clear();
   std::size_t certain_ones = 0;
   for (const Candidate& candidate : candidates_) {
     const bool is_certain = candidate.certain != none;
     certain_ones += is_certain ? 1 : 0;
     open_.push_back(is_certain ? certain_[candidate.certain] : open_of(candidate.group));
   }
-  towards_reads_.open(open_, certain_ones);
+  transfer_hints_.set_open_transfers(open_, certain_ones);
   for (std::uint32_t slot = 0; slot < layout_.slots(); ++slot) {
     const std::uint32_t number = open_in(slot);
     if (number == none || !model_.is_pure(certain(number).command)) continue;
-    towards_reads_.add_ways(state(), certain_[number], ways_);
-    steps_ += towards_reads_.pairs() / 4;
+    transfer_hints_.add_transfer_sets(state(), certain_[number], transfer_sets_);
+    steps_ += transfer_hints_.pairs() / 4;
   }
-  for (std::size_t i = 0; i < ways_.size() && last_ == none; ++i) {
+  for (std::size_t i = 0; i < transfer_sets_.size() && last_ == none; ++i) {
     go_to(node);
-    if (place_way(ways_[i], choice)) {
+    if (place_transfers(transfer_sets_[i], choice)) {
       enter(node);
     } else {
       placed_.resize(nodes_.back().placed_end);
@@ -279,18 +281,18 @@ void Search::go_to_reads(std::uint32_t node, std::int32_t choice) {
 void Search::expand(std::uint32_t node) {
   go_to(node);
   collect_candidates();
-  const std::int32_t choice = Surprise::logarithm(candidates_.size() + 1);
+  const std::int32_t choice = SearchScore::logarithm(candidates_.size() + 1);
   // A step without a goal is a last resort where ways to reads are known, and dear where a write
   // may spoil several registers at once. Both factors were measured, not derived.
-  const std::int32_t aimless = towards_reads_.is_of_use()   ? 3 * choice
-                               : needed_values_.is_of_use() ? 2 * choice
-                                                            : choice;
+  const std::int32_t aimless = transfer_hints_.is_applicable()  ? 3 * choice
+                               : needed_values_.is_applicable() ? 2 * choice
+                                                                : choice;
   for (std::size_t i = 0; i < candidates_.size() && last_ == none; ++i) {
     if (i > 0) go_to(node);
     apply(candidates_[i], aimless);
     enter(node);
   }
-  if (towards_reads_.is_of_use() && last_ == none) {
+  if (transfer_hints_.is_applicable() && last_ == none) {
     go_to(node);
     go_to_reads(node, choice);
   }
@@ -338,12 +340,12 @@ SearchResult Search::finish(SearchEnd end) {
 
 SearchResult Search::run() {
   set_head(model_.initial());
-  place_what_changes_nothing();
+  place_pure_operations();
   enter(none);
-  return go_on(limits_);
+  return resume(limits_);
 }
 
-SearchResult Search::go_on(const SearchLimits& limits) {
+SearchResult Search::resume(const SearchLimits& limits) {
   while (last_ == none) {
     if (waiting_.empty()) return finish(SearchEnd::impossible);
     std::pop_heap(waiting_.begin(), waiting_.end());

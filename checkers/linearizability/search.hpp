@@ -49,7 +49,7 @@ class Search {
 
   SearchResult run();
   // Resumes the search after `run` with new limits. The steps taken so far count against them.
-  SearchResult go_on(const SearchLimits& limits);
+  SearchResult resume(const SearchLimits& limits);
 
  private:
   static constexpr std::uint32_t none = SlotLayout::none;
@@ -75,7 +75,7 @@ class Search {
   void set_head(ModelState state) { words_[0] = ((cursor_.at() + 1) << 32) | state; }
   // Returns the certain operation in this slot if it may come next, or `none`.
   std::uint32_t open_in(std::uint32_t slot) const {
-    const std::uint32_t number = cursor_.left_in(slot, words_.data() + 1);
+    const std::uint32_t number = cursor_.unplaced_in(slot, words_.data() + 1);
     return number == none || certain(number).invoked_at > deadline() ? none : number;
   }
   bool has_better_twin(std::uint32_t number);
@@ -88,7 +88,7 @@ class Search {
   void find_longest_read();
   std::optional<ModelState> step(const Interval& interval);
   void place(std::uint32_t number, ModelState after);
-  void place_what_changes_nothing();
+  void place_pure_operations();
   void go_to(std::uint32_t node);
 
   void want(ModelState state);
@@ -100,11 +100,11 @@ class Search {
   void collect_candidates();
   void apply(const Candidate& candidate, std::int32_t choice);
   bool is_hopeless();
-  void pass_over_old_unknown();
+  void skip_expired_unknown();
   void enter(std::uint32_t parent);
   void expand(std::uint32_t node);
   void go_to_reads(std::uint32_t node, std::int32_t choice);
-  bool place_way(const TowardsReads::Way& way, std::int32_t choice);
+  bool place_transfers(const TransferHints::TransferSet& way, std::int32_t choice);
 
   std::vector<std::uint32_t> order_of(std::uint32_t node) const;
   // Charges steps for other work than the model's: scanning for candidates and building states.
@@ -119,8 +119,8 @@ class Search {
   std::vector<std::uint32_t> certain_;  // numbers of the certain intervals
   std::vector<UnknownGroup> groups_;
   CommandKinds kinds_;
-  Surprise surprise_;
-  TowardsReads towards_reads_;
+  SearchScore scoring_;
+  TransferHints transfer_hints_;
   NeededValues needed_values_;
   ReachableSums reachable_sums_;
   SlotLayout layout_;
@@ -141,8 +141,8 @@ class Search {
   std::size_t furthest_frontier_ = 0;   // in layout_.by_completion
 
   std::vector<Candidate> candidates_;  // for the node being expanded
-  std::vector<std::uint32_t> open_;    // intervals, for needed_values_ and towards_reads_
-  std::vector<TowardsReads::Way> ways_;
+  std::vector<std::uint32_t> open_;    // intervals, for needed_values_ and transfer_hints_
+  std::vector<TransferHints::TransferSet> transfer_sets_;
   std::vector<std::uint32_t> first_to_end_;  // by kind, of those that may come next; or none
   std::vector<std::uint64_t> wanted_;        // by state; wanted_stamp_ if a candidate needs it
   std::uint64_t wanted_stamp_ = 0;

@@ -50,7 +50,7 @@ class Turns {
         found->bytes += general_.bytes;
         return Decision{std::move(*found), std::string(name), {}};
       }
-      general_ = search_.go_on(beside(other_steps_, found->bytes, 2 * general_.steps));
+      general_ = search_.resume(beside(other_steps_, found->bytes, 2 * general_.steps));
     }
     return std::nullopt;
   }
@@ -60,7 +60,7 @@ class Turns {
     const SearchLimits left = limits_.after(other_steps_);
     const bool has_room = general_.steps <= left.steps && general_.bytes <= left.bytes;
     if (!is_decision(general_.end) && general_.end != SearchEnd::stopped && has_room) {
-      general_ = search_.go_on(left);
+      general_ = search_.resume(left);
     }
     general_.steps += other_steps_;
     return {std::move(general_), std::string(Decision::general_search), {}};
@@ -86,7 +86,7 @@ Decision search_one_sum(AnyModel& model, std::span<const Interval> intervals,
   const auto search = [&](const SearchLimits& within, PendingWindow pending_window) {
     return Search(model, intervals, within, pending_window).run();
   };
-  return {search_impatiently_first(intervals, limits, search),
+  return {search_short_window_first(intervals, limits, search),
           std::string(Decision::general_search),
           {}};
 }
@@ -101,7 +101,7 @@ Decision search_in_turns(AnyModel& model, std::span<const Interval> intervals,
   if (!turns.lacks_only_a_turn()) return turns.alone();
   std::optional<Decision> decision;
   if (auto weights = sum_weights(model, intervals)) {
-    decision = turns.with(ReadToRead(model, intervals, std::move(*weights)),
+    decision = turns.with(ReadToReadSearch(model, intervals, std::move(*weights)),
                           "search from read to read", 32);
   } else if (!parts.are_sums && parts.initial.size() >= 2) {
     // A repair ends soon or never, and only the search can convict.

@@ -192,8 +192,8 @@ std::optional<SumWeights> sum_weights(const AnyModel& model, std::span<const Int
   return weights;
 }
 
-std::vector<UnknownGroup> noticeable_groups(const AnyModel& model,
-                                            std::span<const Interval> intervals) {
+std::vector<UnknownGroup> observable_unknown_groups(const AnyModel& model,
+                                                    std::span<const Interval> intervals) {
   std::vector<UnknownGroup> groups = group_unknown(intervals);
   // A cas that reports a mismatch may have seen any other value.
   const auto is_mismatch = [&](const Interval& one) {
@@ -222,7 +222,7 @@ std::vector<UnknownGroup> noticeable_groups(const AnyModel& model,
   return groups;
 }
 
-TowardsReads::TowardsReads(const AnyModel& model, std::span<const Interval> intervals) {
+TransferHints::TransferHints(const AnyModel& model, std::span<const Interval> intervals) {
   std::optional<SumWeights> weights = sum_weights(model, intervals);
   if (!weights) return;
   weight_of_ = std::move(weights->of);
@@ -230,12 +230,13 @@ TowardsReads::TowardsReads(const AnyModel& model, std::span<const Interval> inte
   weight_then_[model.initial()] = weights->initial;
 }
 
-void TowardsReads::note(ModelState before, ModelState after, std::uint32_t interval) {
+void TransferHints::record_step(ModelState before, ModelState after, std::uint32_t interval) {
   if (after >= weight_then_.size()) weight_then_.resize(after + 1);
   weight_then_[after] = weight_then_[before] + weight_of_[interval];
 }
 
-void TowardsReads::open(std::span<const std::uint32_t> intervals, std::size_t certain) {
+void TransferHints::set_open_transfers(std::span<const std::uint32_t> intervals,
+                                       std::size_t certain) {
   open_.assign(intervals.begin(), intervals.end());
   certain_ = certain;
   pairs_.clear();
@@ -248,12 +249,13 @@ void TowardsReads::open(std::span<const std::uint32_t> intervals, std::size_t ce
   std::ranges::sort(pairs_, {}, &Pair::sum);
 }
 
-std::span<const TowardsReads::Pair> TowardsReads::pairs_with(std::uint64_t sum) const {
+std::span<const TransferHints::Pair> TransferHints::pairs_with(std::uint64_t sum) const {
   const auto found = std::ranges::equal_range(pairs_, sum, {}, &Pair::sum);
   return {found.begin(), found.end()};
 }
 
-void TowardsReads::add_ways(ModelState state, std::uint32_t read, std::vector<Way>& ways) const {
+void TransferHints::add_transfer_sets(ModelState state, std::uint32_t read,
+                                      std::vector<TransferSet>& ways) const {
   const std::uint64_t missing = weight_of_[read] - weight_then_[state];
   const std::size_t before = ways.size();
   for (const Pair& pair : pairs_with(missing)) {

@@ -33,7 +33,7 @@ class NeededValues {
   NeededValues(const AnyModel& model, std::span<const Interval> intervals);
 
   // Returns whether this test applies to the object.
-  bool is_of_use() const { return !begin_.empty(); }
+  bool is_applicable() const { return !begin_.empty(); }
   // Returns whether every value that the `open` operations read is current or can still be written.
   // `open` holds all unplaced certain operations that began before `deadline`, which is when the
   // first of them ends.
@@ -75,7 +75,7 @@ class ReachableSums {
   ReachableSums(const AnyModel& model, std::span<const Interval> intervals);
 
   // Returns whether this test applies: the object is a counter, and its sums cannot overflow.
-  bool is_of_use() const { return !until_.empty(); }
+  bool is_applicable() const { return !until_.empty(); }
   // Returns whether every read in `open` is still within reach of `sum`. `open` holds all unplaced
   // certain operations that began before `deadline`.
   bool can_be_reached(std::int64_t sum, std::span<const std::uint32_t> open,
@@ -122,8 +122,8 @@ struct UnknownGroup {
 // Groups the unknown operations. If the model remembers only the last write, it drops those whose
 // value no operation may have seen. Cost: the number of unknown operations times the number of
 // distinct commands among them.
-std::vector<UnknownGroup> noticeable_groups(const AnyModel& model,
-                                            std::span<const Interval> intervals);
+std::vector<UnknownGroup> observable_unknown_groups(const AnyModel& model,
+                                                    std::span<const Interval> intervals);
 
 // Suggests sets of transfers that lead from the current state of a bank to the result of a read.
 //
@@ -135,24 +135,25 @@ std::vector<UnknownGroup> noticeable_groups(const AnyModel& model,
 // These are only hints for a search that tries every order in the end. They miss reads that need
 // five transfers or more. read_to_read.hpp finds those too, but overlooks unknown transfers that
 // began long ago. Cost for k open transfers: k^2 log k once, and the same for each read.
-class TowardsReads {
+class TransferHints {
  public:
   static constexpr std::uint32_t none = ~std::uint32_t{0};
   // Up to four transfers, as indices of intervals. Unused entries are `none`.
-  using Way = std::array<std::uint32_t, 4>;
+  using TransferSet = std::array<std::uint32_t, 4>;
 
-  TowardsReads(const AnyModel& model, std::span<const Interval> intervals);
+  TransferHints(const AnyModel& model, std::span<const Interval> intervals);
 
   // Returns whether the object consists of several sums, as this class requires.
-  bool is_of_use() const { return !weight_of_.empty(); }
+  bool is_applicable() const { return !weight_of_.empty(); }
   // Records the hash of the state `after`, which the search reached from `before` by `interval`.
-  void note(ModelState before, ModelState after, std::uint32_t interval);
+  void record_step(ModelState before, ModelState after, std::uint32_t interval);
 
   // Sets the transfers that may come next. The first `certain` of them are the certain ones.
-  void open(std::span<const std::uint32_t> intervals, std::size_t certain);
+  void set_open_transfers(std::span<const std::uint32_t> intervals, std::size_t certain);
   // Appends to `ways` the smallest sets of those transfers that lead from `state` to what `read`
   // returned.
-  void add_ways(ModelState state, std::uint32_t read, std::vector<Way>& ways) const;
+  void add_transfer_sets(ModelState state, std::uint32_t read,
+                         std::vector<TransferSet>& ways) const;
   // Returns the size of the table of sums, as a measure of the work for each read.
   std::size_t pairs() const { return pairs_.size(); }
 

@@ -7,7 +7,7 @@
 
 namespace faultrig {
 
-Surprise::Surprise(const AnyModel& model, std::span<const Interval> intervals) {
+SearchScore::SearchScore(const AnyModel& model, std::span<const Interval> intervals) {
   std::map<std::tuple<std::string_view, bool, bool>, std::uint8_t> numbers;
   of_.reserve(intervals.size());
   for (const Interval& interval : intervals) {
@@ -17,7 +17,7 @@ Surprise::Surprise(const AnyModel& model, std::span<const Interval> intervals) {
         {operation.f, model.is_pure(interval.command), operation.output.is_nil()}, next);
     of_.push_back(at.first->second);
   }
-  sorts_.resize(256);
+  fit_counts_.resize(256);
 }
 
 }  // namespace faultrig

@@ -20,21 +20,21 @@
 
 namespace faultrig {
 
-class Surprise {
+class SearchScore {
  public:
   static constexpr std::int32_t bit = 16;  // scores are in sixteenths of a bit
 
-  Surprise(const AnyModel& model, std::span<const Interval> intervals);
+  SearchScore(const AnyModel& model, std::span<const Interval> intervals);
 
   // Records that an operation was tried in some state, and whether the model accepted it.
-  void note(std::uint32_t interval, bool fits) {
-    Sort& sort = sorts_[of_[interval]];
+  void record_attempt(std::uint32_t interval, bool fits) {
+    FitCounts& sort = fit_counts_[of_[interval]];
     ++sort.tried;
     sort.fitted += fits ? 1 : 0;
   }
   // Returns the score for placing this operation: the more rarely its kind fits, the higher.
-  std::int32_t of(std::uint32_t interval) const {
-    const Sort& sort = sorts_[of_[interval]];
+  std::int32_t reward_for(std::uint32_t interval) const {
+    const FitCounts& sort = fit_counts_[of_[interval]];
     return logarithm(sort.tried) - logarithm(sort.fitted);
   }
   // Returns log2 of a positive number in sixteenths, interpolated linearly between powers of two.
@@ -46,12 +46,12 @@ class Surprise {
 
  private:
   // The counts for operations that agree in their name, in being pure, and in returning nil.
-  struct Sort {
+  struct FitCounts {
     std::uint64_t tried = 4;
     std::uint64_t fitted = 2;
   };
-  std::vector<std::uint8_t> of_;  // each interval's index in `sorts_`
-  std::vector<Sort> sorts_;
+  std::vector<std::uint8_t> of_;  // each interval's index in `fit_counts_`
+  std::vector<FitCounts> fit_counts_;
 };
 
 }  // namespace faultrig

@@ -100,7 +100,7 @@ StackBalance::StackBalance(const StackHistory& history, std::span<const Interval
     const auto [kind, value] = history.actions[i];
     const std::int64_t middle = interval.invoked_at + interval.completed_at;
     if (kind == StackHistory::Kind::saw_empty) {
-      sightings_.push_back({interval.invoked_at, interval.completed_at});
+      empty_pops_.push_back({interval.invoked_at, interval.completed_at});
     } else if (kind == StackHistory::Kind::push) {
       accounts_[value].push_middles.push_back(middle);
     } else {
@@ -108,7 +108,7 @@ StackBalance::StackBalance(const StackHistory& history, std::span<const Interval
       accounts_[value].pops.push_back({interval.completed_at, 0});
     }
   }
-  std::ranges::sort(sightings_, {}, &Span::completed_at);
+  std::ranges::sort(empty_pops_, {}, &Span::completed_at);
   for (std::uint32_t value = 0; value < history.values; ++value) {
     std::vector<std::int64_t> begun = history.pushes_begun[value];
     if (const std::uint32_t group = history.unknown_pushes[value]; group != StackHistory::none) {
@@ -142,8 +142,8 @@ std::optional<std::int64_t> StackBalance::spare(std::uint32_t value, std::int64_
 }
 
 std::optional<std::int64_t> StackBalance::surplus(std::uint32_t value, std::int64_t moment) const {
-  const auto next = std::ranges::lower_bound(sightings_, moment, {}, &Span::completed_at);
-  if (next == sightings_.end()) return std::nullopt;
+  const auto next = std::ranges::lower_bound(empty_pops_, moment, {}, &Span::completed_at);
+  if (next == empty_pops_.end()) return std::nullopt;
   const std::int64_t middle = next->invoked_at + next->completed_at;
   const Account& account = accounts_[value];
   return account.initial + count_below(account.push_middles, middle) -

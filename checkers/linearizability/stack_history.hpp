@@ -89,7 +89,7 @@ class StackBalance {
   static void settle(Account& account, std::vector<std::int64_t> pushes_begun);
 
   std::vector<Account> accounts_;  // by value
-  std::vector<Span> sightings_;    // the pops that found the stack empty, by completion
+  std::vector<Span> empty_pops_;   // the pops that found the stack empty, by completion
 };
 
 }  // namespace faultrig

@@ -15,7 +15,7 @@ constexpr std::uint64_t steps_an_entry = 4;
 // An operation that may not have happened is as unlikely as such are rare.
 std::int32_t cost_of_unknown(const StackHistory& history, const StackSearchRound& round) {
   const std::uint64_t certain = 4 + history.certain.size() / (1 + history.count_unknown());
-  return Surprise::logarithm(certain) * round.percent_for_unknown / 100;
+  return SearchScore::logarithm(certain) * round.unknown_penalty_percent / 100;
 }
 
 // Each value makes configurations longer by a counter, so there must be few.
@@ -32,7 +32,7 @@ std::optional<StackBalance> balance_for(const AnyModel& model, const StackHistor
 Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals,
                       const SearchLimits& limits) {
   // What is dear enough to keep the search narrow, and cheap enough to be tried, differs. Measured.
-  constexpr std::int32_t bit = Surprise::bit;
+  constexpr std::int32_t bit = SearchScore::bit;
   constexpr std::pair<StackSearchRound, std::uint64_t> quick_rounds[] = {
       // and steps an operation
       {{true, 100, 10 * bit, 2}, 100},
@@ -70,7 +70,7 @@ StackSearch::StackSearch(const AnyModel& model, std::span<const Interval> interv
       round_(round),
       history_(model, intervals),
       balance_(balance_for(model, history_, intervals, round)),
-      surprise_(model, intervals),
+      scoring_(model, intervals),
       unknown_cost_(cost_of_unknown(history_, round_)),
       layout_(certain_spans(intervals)),
       counters_(history_.largest_counters(balance_ ? history_.values : 0)),
@@ -108,7 +108,7 @@ std::int32_t StackSearch::cost_of_next(std::uint32_t group) const {
   const std::vector<std::uint32_t>& members = history_.unknown[group];
   const auto begin_of = [&](std::uint32_t number) { return intervals_[number].invoked_at; };
   const auto begun = std::ranges::upper_bound(members, deadline(), {}, begin_of) - members.begin();
-  return unknown_cost_ + round_.for_the_last / static_cast<std::int32_t>(begun - count(group));
+  return unknown_cost_ + round_.scarcity_penalty / static_cast<std::int32_t>(begun - count(group));
 }
 
 // About how many elements of this value unknown pops still have to take before the stack is next
@@ -130,7 +130,7 @@ std::optional<std::int32_t> StackSearch::cost_of_taking(std::uint32_t value) con
   if (!spare) return cost;
   const std::int64_t room = *spare - count(counter_of_taken(value));
   if (room <= 0) return std::nullopt;
-  return cost + static_cast<std::int32_t>(round_.for_the_last / room);
+  return cost + static_cast<std::int32_t>(round_.scarcity_penalty / room);
 }
 
 // An unknown push is dearer where it calls for one more unknown pop.
@@ -148,13 +148,13 @@ void StackSearch::go_to(std::uint32_t configuration) {
 // The caller says what is on top then, and where the interval goes.
 void StackSearch::place(std::uint32_t number) {
   ++steps_;
-  score_ += surprise_.of(history_.certain[number]);
+  score_ += scoring_.reward_for(history_.certain[number]);
   if (number != cursor_.due()) score_ -= choice_;
   score_ +=
-      round_.for_progress * static_cast<std::int32_t>(cursor_.place(number, words_.data() + 1));
+      round_.progress_reward * static_cast<std::int32_t>(cursor_.place(number, words_.data() + 1));
 }
 
-void StackSearch::place_emptiness() {
+void StackSearch::place_empty_pops() {
   for (bool again = true; again && !cursor_.is_done();) {
     again = false;
     for (std::uint32_t slot = 0; slot < layout_.slots() && !cursor_.is_done(); ++slot) {
@@ -166,12 +166,12 @@ void StackSearch::place_emptiness() {
       again = true;
     }
   }
-  set_top(ground);
+  set_top(bottom);
 }
 
 // After an unknown pop: whether somebody wants what is on top now, or another may take it.
-bool StackSearch::is_leading_on() {
-  if (top() == ground || cursor_.is_done()) return false;
+bool StackSearch::can_pop_top() {
+  if (top() == bottom || cursor_.is_done()) return false;
   if (open_of(0) != none) return true;
   for (std::uint32_t slot = 0; slot < layout_.slots(); ++slot) {
     const std::uint32_t number = open_in(slot);
@@ -183,8 +183,8 @@ bool StackSearch::is_leading_on() {
 
 // Makes the present configuration one to go on from, unless it is known.
 void StackSearch::enter(Way way) {
-  if (top() == ground) place_emptiness();
-  const bool is_of_use = !is_popping() || is_leading_on();
+  if (top() == bottom) place_empty_pops();
+  const bool is_of_use = !is_popping() || can_pop_top();
   const std::uint32_t number = is_of_use ? seen_.insert(words_.data()) : ConfigurationStore::known;
   if (number == ConfigurationStore::known) {
     placed_.resize(ways_.empty() ? 0 : ways_.back().placed_end);
@@ -224,7 +224,7 @@ void StackSearch::find_open() {
 
 // The first to end of the pops that may take the top, or none.
 std::uint32_t StackSearch::pop_of_top() const {
-  if (top() == ground) return none;
+  if (top() == bottom) return none;
   return first_to_end_[std::size_t{2} * elements_[top()].value + 1];
 }
 
@@ -334,11 +334,11 @@ void StackSearch::expand(std::uint32_t from) {
   // In haste only where what is due cannot come otherwise.
   const bool is_stuck = history_.actions[cursor_.due()].kind != Kind::push;
   const bool may_pop_unknown =
-      top() != ground && open_of(0) != none && (!round_.is_quick || is_stuck);
+      top() != bottom && open_of(0) != none && (!round_.is_quick || is_stuck);
   const std::uint32_t fitting = pop_of_top();
   for (const std::uint32_t number : open_) {
     const bool is_push = history_.actions[number].kind == Kind::push;
-    surprise_.note(history_.certain[number], is_push || number == fitting);
+    scoring_.record_attempt(history_.certain[number], is_push || number == fitting);
   }
   if (fitting != none) {
     const bool is_only_one = is_due_at_once(fitting);
@@ -346,7 +346,7 @@ void StackSearch::expand(std::uint32_t from) {
     pop(from, fitting);
     if (is_only_one) return;
   }
-  choice_ = Surprise::logarithm(open_.size() + 1);
+  choice_ = SearchScore::logarithm(open_.size() + 1);
   for (const std::uint32_t number : open_) {
     if (last_ != none || was_popping) break;
     if (history_.actions[number].kind == Kind::push) {

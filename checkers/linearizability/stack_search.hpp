@@ -55,11 +55,11 @@ Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals
 // The settings of one round of the search. Scores are in the units of search_score.hpp.
 struct StackSearchRound {
   bool is_quick = false;  // whether it takes shortcuts that may miss a linearization
-  std::int32_t percent_for_unknown = 100;  // scales the penalty for using an unknown operation
+  std::int32_t unknown_penalty_percent = 100;  // scales the penalty for using an unknown operation
   // The extra penalty for using the last available unknown operation of a group. If n are
   // available, it is divided by n.
-  std::int32_t for_the_last = 0;
-  std::int32_t for_progress = Surprise::bit / 8;  // the reward for each completion passed
+  std::int32_t scarcity_penalty = 0;
+  std::int32_t progress_reward = SearchScore::bit / 8;  // the reward for each completion passed
 };
 
 // One round of the search.
@@ -74,7 +74,7 @@ class StackSearch {
  private:
   using Kind = StackHistory::Kind;
   static constexpr std::uint32_t none = SlotLayout::none;
-  static constexpr std::uint32_t ground = 0;  // the sentinel that is on top of an empty stack
+  static constexpr std::uint32_t bottom = 0;  // the sentinel that is on top of an empty stack
 
   // A stack element, identified by the configuration that its push led to.
   struct Element {
@@ -121,7 +121,7 @@ class StackSearch {
   }
   // Returns the certain operation in this slot if it may come next, or `none`.
   std::uint32_t open_in(std::uint32_t slot) const {
-    const std::uint32_t number = cursor_.left_in(slot, words_.data() + 1);
+    const std::uint32_t number = cursor_.unplaced_in(slot, words_.data() + 1);
     return number == none || certain(number).invoked_at > deadline() ? none : number;
   }
   // Returns the next unknown operation of a group if it may come next, or `none`.
@@ -147,8 +147,8 @@ class StackSearch {
   void fill(std::span<const std::uint32_t> initial);
   void go_to(std::uint32_t configuration);
   void place(std::uint32_t number);
-  void place_emptiness();
-  bool is_leading_on();
+  void place_empty_pops();
+  bool can_pop_top();
   void enter(Way way);
   void find_open();
   std::uint32_t pop_of_top() const;
@@ -170,7 +170,7 @@ class StackSearch {
   StackSearchRound round_;
   StackHistory history_;
   std::optional<StackBalance> balance_;
-  Surprise surprise_;
+  SearchScore scoring_;
   std::int32_t unknown_cost_;
   SlotLayout layout_;
   PackedCounters counters_;  // see StackHistory::largest_counters; the last is is_popping()

@@ -4,8 +4,8 @@
 
 namespace faultrig {
 
-std::string what_is_wrong_with(std::span<const std::uint32_t> order,
-                               std::span<const Interval> intervals, AnyModel& model) {
+std::string linearization_error(std::span<const std::uint32_t> order,
+                                std::span<const Interval> intervals, AnyModel& model) {
   std::vector<bool> placed(intervals.size(), false);
   ModelState state = model.initial();
   std::int64_t latest_invocation = -1;

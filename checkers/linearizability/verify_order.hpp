@@ -13,7 +13,7 @@ namespace faultrig {
 
 // Returns why `order`, a list of indices into `intervals`, is not a linearization, or an empty
 // string if it is one.
-std::string what_is_wrong_with(std::span<const std::uint32_t> order,
-                               std::span<const Interval> intervals, AnyModel& model);
+std::string linearization_error(std::span<const std::uint32_t> order,
+                                std::span<const Interval> intervals, AnyModel& model);
 
 }  // namespace faultrig

@@ -146,7 +146,7 @@ int metered_pcall(lua_State* lua) {
 
 }  // namespace
 
-int line_of_user(lua_State* lua) {
+int current_script_line(lua_State* lua) {
   lua_Debug place;
   for (int level = 0; lua_getstack(lua, level, &place) != 0; ++level) {
     lua_getinfo(lua, "Sl", &place);
@@ -200,7 +200,7 @@ void* LuaLimits::allocate(void* limits, void* block, std::size_t before, std::si
     if (more >= large_block && self.is_out_of_time()) self.exceeded_ = endless;
     const bool is_stopped = more >= large_block && self.exceeded_ != nullptr;
     if (is_stopped || self.bytes_ + more > self.limits_.bytes) {
-      self.line = line_of_user(self.lua_);
+      self.line = current_script_line(self.lua_);
       return nullptr;
     }
   }

@@ -68,7 +68,7 @@ class LuaLimits {
 };
 
 // Returns the line of the user's script that is running; 0 if none is.
-int line_of_user(lua_State* lua);
+int current_script_line(lua_State* lua);
 inline constexpr const char* user_chunk = "=script";  // the chunk name of the user's script
 
 }  // namespace faultrig

@@ -60,7 +60,7 @@ std::optional<ModelState> LuaModel::step(ModelState state, const Command& comman
   const std::uint64_t question = (std::uint64_t{state} << 32) | command.number;
   if (const auto known = answers_.find(question); known != answers_.end()) return known->second;
   const std::optional<Value> next =
-      call("step", {{states_.value_of(state), LuaScript::Tables::as_they_are},
+      call("step", {{states_.value_of(state), LuaScript::Tables::lossless},
                     {operations_.value_of(command.number)}});
   if (next == Value(false) && !may_be_false(state, command)) {
     throw ModelMismatch(
@@ -82,7 +82,7 @@ bool LuaModel::may_be_false(ModelState state, const Command& command) const {
 std::optional<Value> LuaModel::call(const char* function,
                                     const std::vector<LuaScript::Argument>& with) {
   try {
-    Value result = script_->call(function, with, LuaScript::Tables::as_they_are);
+    Value result = script_->call(function, with, LuaScript::Tables::lossless);
     return result.is_nil() ? std::nullopt : std::optional(std::move(result));
   } catch (const ScriptError& error) {
     throw ModelMismatch(error.what());

@@ -243,7 +243,7 @@ struct LuaScript::State {
 
   // Called where the error is, while the stack still tells the place.
   static int note_place(lua_State* lua) {
-    LuaLimits::of(lua).line = line_of_user(lua);
+    LuaLimits::of(lua).line = current_script_line(lua);
     if (lua_type(lua, 1) != LUA_TSTRING && lua_type(lua, 1) != LUA_TNUMBER) {
       lua_pushfstring(lua, "an error that is a %s", luaL_typename(lua, 1));
     }
@@ -361,12 +361,12 @@ Value LuaScript::call(const char* function, const std::vector<Argument>& argumen
     push_global(state_->lua, function);
     for (const auto& [value, tables] : arguments) {
       tables == Tables::as_json ? push_value(state_->lua, value)
-                                : push_as_it_was(state_->lua, value);
+                                : push_lossless(state_->lua, value);
     }
   });
 }
 
-int LuaScript::keep(const char* function, std::span<const Value> arguments) {
+int LuaScript::store_function(const char* function, std::span<const Value> arguments) {
   push_global(state_->lua, function);
   for (const Value& value : arguments) push_value(state_->lua, value);
   run(static_cast<int>(arguments.size()), 1);
@@ -376,7 +376,7 @@ int LuaScript::keep(const char* function, std::span<const Value> arguments) {
 }
 
 // Such calls leave little behind, and a run of some seconds is over before it is worth looking for.
-Value LuaScript::call_kept(int kept, std::span<const ScriptField> table) {
+Value LuaScript::call_stored(int kept, std::span<const ScriptField> table) {
   const bool is_small = state_->limits.bytes() < small_heap;
   if (is_small == (lua_gc(state_->lua, LUA_GCISRUNNING) != 0)) {
     lua_gc(state_->lua, is_small ? LUA_GCSTOP : LUA_GCRESTART);

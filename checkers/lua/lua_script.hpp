@@ -23,7 +23,7 @@ class LuaScript final : public UserScript {
  public:
   // How tables are converted: to JSON lists and maps, or losslessly with typed keys ("n:1",
   // "s:name"), so that a script gets back exactly what it returned.
-  enum class Tables { as_json, as_they_are };
+  enum class Tables { as_json, lossless };
   struct Argument {
     const Value& value;
     Tables tables = Tables::as_json;
@@ -39,8 +39,8 @@ class LuaScript final : public UserScript {
 
   Value call(const char* function, std::span<const Value> arguments) override;
   Value call(const char* function, const std::vector<Argument>& arguments, Tables result);
-  int keep(const char* function, std::span<const Value> arguments) override;
-  Value call_kept(int kept, std::span<const ScriptField> table) override;
+  int store_function(const char* function, std::span<const Value> arguments) override;
+  Value call_stored(int kept, std::span<const ScriptField> table) override;
   bool has_function(const char* name) const override;
 
  private:

@@ -427,7 +427,7 @@ void push_value(lua_State* lua, const Value& value) {
 }
 
 // Back to the table that it was.
-void push_as_it_was(lua_State* lua, const Value& value) {
+void push_lossless(lua_State* lua, const Value& value) {
   expect_room(lua);
   if (value.is_list()) return lua_pushlightuserdata(lua, nullptr);
   if (!value.is_map()) return push_value(lua, value);
@@ -438,7 +438,7 @@ void push_as_it_was(lua_State* lua, const Value& value) {
     } else {
       lua_pushlstring(lua, name.data() + 2, name.size() - 2);
     }
-    push_as_it_was(lua, field);
+    push_lossless(lua, field);
     lua_rawset(lua, -3);
   }
 }

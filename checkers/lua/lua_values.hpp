@@ -24,7 +24,7 @@ void pass_null_as_value(lua_State* lua);
 // Pushes a value in JSON mode: a list is indexed from 1, a map by name, and null is nil.
 void push_value(lua_State* lua, const Value& value);
 // Pushes a value that was converted in lossless mode, restoring the types of its table keys.
-void push_as_it_was(lua_State* lua, const Value& value);
+void push_lossless(lua_State* lua, const Value& value);
 
 // Converts the Lua value at a stack index, in JSON or lossless mode.
 Value value_at(lua_State* lua, int place, bool is_json);

@@ -183,7 +183,7 @@ std::string_view first_value_of(const std::string& model) {
 
 }  // namespace
 
-bool has_rows(const History& history) {
+bool reads_return_rows(const History& history) {
   const auto is_told = [](const Operation& operation) {
     return operation.outcome == Outcome::ok && operation.input.is_nil() &&
            !operation.output.is_nil();
@@ -212,13 +212,13 @@ std::vector<std::string> models_for(const History& history) {
   const std::set<std::string> words = words_of(history);
   if (words.empty()) return {};
   if (has_version_pairs(history)) return {"versioned-register"};
-  const bool are_rows = has_rows(history);
+  const bool are_rows = reads_return_rows(history);
   if (has_exactly("cas-register", words) && !are_rows) return {"cas-register"};
   std::vector<std::string> exact, fitting;
   for (const Vocabulary& one : vocabularies()) {
     const bool is_register = one.model == "cas-register" || one.model == "kv-map";
     if (!names_for(one, words) || (is_register && are_rows)) continue;
-    if (!can_read(one.model, in_words_of(one.model, history))) continue;
+    if (!can_read(one.model, rename_for_model(one.model, history))) continue;
     (has_exactly(one.model, words) ? exact : fitting).emplace_back(one.model);
   }
   // Where the words of a model are used, what they may also mean in another does not count.
@@ -246,7 +246,7 @@ std::string advice_on_model(const History& history, std::string_view model) {
                      first_value_of(models.front()));
 }
 
-History in_words_of(std::string_view model, History history) {
+History rename_for_model(std::string_view model, History history) {
   const Vocabulary* vocabulary = vocabulary_of(model);
   const std::set<std::string> words = words_of(history);
   if (vocabulary == nullptr || has_exactly(model, words)) return history;
@@ -262,7 +262,7 @@ bool is_ignored_by_checker(std::string_view checker, const Operation& operation)
          !operation.output.is_nil() && std::ranges::count(words->known, operation.f) == 0;
 }
 
-History in_words_of_checker(std::string_view checker, History history) {
+History rename_for_checker(std::string_view checker, History history) {
   std::string spelled(checker);
   std::replace(spelled.begin(), spelled.end(), '_', '-');
   const CheckerWords* const words = words_of_checker(spelled);
@@ -278,7 +278,7 @@ History in_words_of_checker(std::string_view checker, History history) {
     const std::string_view name = is_known(plain) ? plain : name_for(*words->vocabulary, word);
     if (is_known(name)) {
       names.emplace(word, name);
-    } else if (!changes_nothing(plain)) {
+    } else if (!is_read_only_operation(plain)) {
       strange.insert(word);
     }
   }

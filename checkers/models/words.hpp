@@ -21,18 +21,18 @@ namespace faultrig {
 std::vector<std::string> models_for(const History& history);
 
 // Returns whether reads return lists of values that were written one by one, like rows of a table.
-bool has_rows(const History& history);
+bool reads_return_rows(const History& history);
 
 // Renames the operations to the model's names. Changes nothing if any of them has no equivalent.
-History in_words_of(std::string_view model, History history);
+History rename_for_model(std::string_view model, History history);
 
 // Renames each operation that has an equivalent in an invariant checker
 // (checkers/invariants/catalog.hpp). If an unsupported operation may have changed the object, marks
 // the history so that any verdict becomes unknown.
-History in_words_of_checker(std::string_view checker, History history);
+History rename_for_checker(std::string_view checker, History history);
 
 // Returns whether the operation returned something about the object that this checker ignores. The
-// history must have passed through `in_words_of_checker`.
+// history must have passed through `rename_for_checker`.
 bool is_ignored_by_checker(std::string_view checker, const Operation& operation);
 
 // Returns a hint about which flag to use when the default `model` does not support the history's

@@ -119,11 +119,11 @@ void read_reach(RuleTokens& words, Rule& rule) {
 
 void read_speakers(RuleTokens& words, Rule& rule) {
   if (words.takes({"by", "a", "majority"})) {
-    rule.speakers = Rule::Speakers::majority;
+    rule.quorum = Rule::Quorum::majority;
   } else if (words.takes({"by", "half", "of", "the", "others"})) {
-    rule.speakers = Rule::Speakers::half_of_others;
+    rule.quorum = Rule::Quorum::half_of_others;
   } else if (words.takes({"by", "all"})) {
-    rule.speakers = Rule::Speakers::listed;
+    rule.quorum = Rule::Quorum::listed;
     rule.list = words.take("the field that names them");
   }
 }
@@ -141,7 +141,7 @@ void read_claim(RuleTokens& words, Rule& rule) {
       throw RuleError(fmt::format("`{}` needs a time limit, such as `within 2s`", rule.text));
     }
     rule.within = take_time(words);
-    rule.of_healing = words.takes({"of", "healing"});
+    rule.counts_from_healing = words.takes({"of", "healing"});
     rule.keys = take_keys(words, {"with", "the", "same"});
   } else if (words.takes({"one"})) {
     rule.field = words.take("the name of a field");

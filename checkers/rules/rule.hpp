@@ -37,7 +37,7 @@ struct Rule {
     one,           // `field` always has the same value
     grows,         // `field` strictly increases
     never_falls,   // `field` never decreases
-    after,         // `speakers` have already logged one of `others`
+    after,         // `quorum` have already logged one of `others`
     then,          // some node logs one of `others` within `within`
     reaches,       // `field` is not below `other_field` of `others` that have a lower `order`
     never_passes,  // no `field` is above the highest `other_field` of `others` so far
@@ -45,7 +45,7 @@ struct Rule {
     never,         // no node logs the event
   };
   // Which nodes must have logged the earlier event of an `after` rule.
-  enum class Speakers {
+  enum class Quorum {
     one,             // any node
     majority,        // of all nodes
     half_of_others,  // enough to form a majority with the node that logs the event
@@ -59,15 +59,15 @@ struct Rule {
   std::string field;
   std::vector<std::string> keys;    // the fields after `per` or `with the same`
   std::vector<std::string> others;  // the events that `events` are compared with
-  Speakers speakers = Speakers::one;
+  Quorum quorum = Quorum::one;
   std::string list;
   Duration within{};
-  bool of_healing = false;  // `within` starts when all faults are healed, if that is later
+  bool counts_from_healing = false;  // `within` starts when all faults are healed, if that is later
   std::string other_field, order;
   std::shared_ptr<const ScriptFile> script;
-  std::size_t place_in_script = 0;  // its number among the script's rules, from 1
-  std::string place;                // where it was written: "target.toml:3"; may be empty
-  std::string purpose = {};         // what follows ` # ` in its text; may be empty
+  std::size_t number_in_script = 0;  // its number among the script's rules, from 1
+  std::string location;              // where it was written: "target.toml:3"; may be empty
+  std::string purpose = {};          // what follows ` # ` in its text; may be empty
 };
 
 // A syntax error in a rule. The message also says what was expected.

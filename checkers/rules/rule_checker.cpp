@@ -14,7 +14,7 @@
 namespace faultrig {
 namespace {
 
-using rule_words::ticked;
+using rule_words::quoted_alternatives;
 
 constexpr std::size_t max_complaint_size = 400;  // of a function
 
@@ -27,10 +27,10 @@ std::optional<Value> number_in_text(const Value& field) {
 
 }  // namespace
 
-RuleJudge::RuleJudge(std::vector<Rule> rules, const Hearing& hearing) : hearing_(hearing) {
+RuleJudge::RuleJudge(std::vector<Rule> rules, const Context& hearing) : context_(hearing) {
   std::map<const ScriptFile*, std::shared_ptr<RuleScript>> scripts;
   for (Rule& rule : rules) {
-    Followed& followed = rules_.emplace_back();
+    RuleState& followed = rules_.emplace_back();
     if (rule.script) {
       std::shared_ptr<RuleScript>& script = scripts[rule.script.get()];
       if (!script) {
@@ -39,20 +39,20 @@ RuleJudge::RuleJudge(std::vector<Rule> rules, const Hearing& hearing) : hearing_
       followed.script = script;
     }
     followed.rule = std::move(rule);
-    note_concerned(rules_.size() - 1);
+    index_rule(rules_.size() - 1);
   }
 }
 
-void RuleJudge::note_concerned(std::size_t rule) {
-  const auto note = [&](const std::vector<std::string>& events, bool Concerned::*role) {
+void RuleJudge::index_rule(std::size_t rule) {
+  const auto note = [&](const std::vector<std::string>& events, bool RuleUse::*role) {
     for (const std::string& event : events) {
-      std::vector<Concerned>& all = concerned_[event];
+      std::vector<RuleUse>& all = concerned_[event];
       if (all.empty() || all.back().rule != rule) all.push_back({rule, false, false});
       all.back().*role = true;
     }
   };
-  note(rules_[rule].rule.events, &Concerned::is_subject);
-  note(rules_[rule].rule.others, &Concerned::is_other);
+  note(rules_[rule].rule.events, &RuleUse::is_subject);
+  note(rules_[rule].rule.others, &RuleUse::is_other);
 }
 
 namespace {
@@ -92,29 +92,30 @@ Value::List RuleJudge::keys() const {
   return keys;
 }
 
-std::string RuleJudge::when(Time at) const {
-  return hearing_.tells_time ? rule_words::of(at) : fmt::format("line {}", at.count());
+std::string RuleJudge::format_time(Time at) const {
+  return context_.has_timestamps ? rule_words::of(at) : fmt::format("line {}", at.count());
 }
 
 void RuleJudge::take(const NodeEvent& event) {
   const auto rules = concerned_.find(event.name);
   if (rules == concerned_.end()) return;
-  for (const Concerned& concerned : rules->second) take(event, concerned);
+  for (const RuleUse& concerned : rules->second) take(event, concerned);
 }
 
-void RuleJudge::take(const NodeEvent& event, const Concerned& concerned) {
-  Followed& followed = rules_[concerned.rule];
+void RuleJudge::take(const NodeEvent& event, const RuleUse& concerned) {
+  RuleState& followed = rules_[concerned.rule];
   if (followed.is_broken) return;  // the first time tells it
-  end_moment(followed, event.at);
+  check_deferred(followed, event.at);
   if (followed.is_broken) return;
   if (concerned.is_subject) ++followed.events;
   if (concerned.is_other) ++followed.others_heard;
-  if (followed.script) return ask_script(followed, &event, event.at);
+  if (followed.script) return call_script(followed, &event, event.at);
   if (followed.rule.form == Rule::Form::never) {
     const bool has_fields = event.fields.is_map() && !event.fields.as_map().empty();
     return report(
         followed, event.node, event.at,
-        fmt::format("{} logged {} at {}{}", event.node, ticked({event.name}), when(event.at),
+        fmt::format("{} logged {} at {}{}", event.node, quoted_alternatives({event.name}),
+                    format_time(event.at),
                     has_fields ? ": " + shown(event.fields.to_string(), max_complaint_size) : ""));
   }
   const Rule::Form form = followed.rule.form;
@@ -123,59 +124,61 @@ void RuleJudge::take(const NodeEvent& event, const Concerned& concerned) {
     if (!has_fields(followed.rule, event, as_subject)) {
       skip(followed, event.node, event.name, event.at, as_subject, lack_);
     } else if (form == Rule::Form::reaches) {
-      reach(followed, event, as_subject);
+      check_reaches(followed, event, as_subject);
     } else if (form == Rule::Form::never_passes) {
-      stay_below(followed, event, as_subject);
+      check_never_passes(followed, event, as_subject);
     } else if (form == Rule::Form::then) {
-      if (hearing_.tells_time) as_subject ? ask(followed, event) : answer(followed, event);
+      if (context_.has_timestamps)
+        as_subject ? note_trigger(followed, event) : note_follow_up(followed, event);
     } else if (form == Rule::Form::after) {
-      as_subject ? hold(followed, event) : note_other(followed, event);
+      as_subject ? check_after(followed, event) : note_other(followed, event);
     } else {
       compare(followed, event);
     }
   }
 }
 
-void RuleJudge::note_other(Followed& followed, const NodeEvent& event) {
+void RuleJudge::note_other(RuleState& followed, const NodeEvent& event) {
   auto said = followed.others.find(found_);
   if (said == followed.others.end()) said = followed.others.try_emplace(keys()).first;
   said->second.insert(event.node);
 }
 
-void RuleJudge::hold(Followed& followed, const NodeEvent& event) {
+void RuleJudge::check_after(RuleState& followed, const NodeEvent& event) {
   const Rule& rule = followed.rule;
   ++followed.judged;
-  Said said{rule.list.empty() ? Value() : *event.fields.find(rule.list), event.node, event.at};
+  Occurrence said{rule.list.empty() ? Value() : *event.fields.find(rule.list), event.node,
+                  event.at};
   const auto heard = followed.others.find(found_);
-  if (heard != followed.others.end() && who_is_missing(rule, said, heard->second).empty()) return;
+  if (heard != followed.others.end() && missing_quorum(rule, said, heard->second).empty()) return;
   // Live it may have come in time, and what a node says in one moment has no order that counts.
-  const bool is_known_soon = hearing_.is_ordered && followed.others_heard > 0;
+  const bool is_known_soon = context_.is_ordered && followed.others_heard > 0;
   (is_known_soon ? followed.just_now : followed.at_end)
       .push_back({keys(), std::move(said), event.name});
 }
 
-void RuleJudge::end_moment(Followed& followed, Time now) {
+void RuleJudge::check_deferred(RuleState& followed, Time now) {
   if (followed.just_now.empty() || followed.just_now.back().event.at >= now) return;
-  for (const Waiting& one : std::exchange(followed.just_now, {})) {
-    if (!followed.is_broken) look_back(followed, one);
+  for (const PendingEvent& one : std::exchange(followed.just_now, {})) {
+    if (!followed.is_broken) check_prerequisites(followed, one);
   }
 }
 
 // Events of different logs have no known order. So numbers must grow within each log, and no number
 // may be issued twice in all of them.
-void RuleJudge::compare(Followed& followed, const NodeEvent& event) {
+void RuleJudge::compare(RuleState& followed, const NodeEvent& event) {
   const Rule& rule = followed.rule;
   const bool is_one = rule.form == Rule::Form::one;
   const Value& value = *(is_one ? field_of(event, rule.field) : number_of(event, rule.field));
   ++followed.judged;
   const auto said = [&] {
-    return Said{value, event.node, event.at, &*std::ranges::find(rule.events, event.name)};
+    return Occurrence{value, event.node, event.at, &*std::ranges::find(rule.events, event.name)};
   };
-  const auto conflicts_with = [&](const Said& before) {
+  const auto conflicts_with = [&](const Occurrence& before) {
     report_conflict(followed, before, said());
   };
   Value log;
-  if (!is_one && !hearing_.is_ordered) {
+  if (!is_one && !context_.is_ordered) {
     if (rule.form == Rule::Form::grows) {
       Value::List number = keys();
       number.push_back(value);
@@ -190,7 +193,7 @@ void RuleJudge::compare(Followed& followed, const NodeEvent& event) {
     followed.said.try_emplace(keys(), said());
     return;
   }
-  Said& before = last->second;
+  Occurrence& before = last->second;
   const bool holds = is_one                           ? value == before.value
                      : rule.form == Rule::Form::grows ? value > before.value
                                                       : value >= before.value;
@@ -198,16 +201,17 @@ void RuleJudge::compare(Followed& followed, const NodeEvent& event) {
   if (!is_one) before = said();
 }
 
-void RuleJudge::report_conflict(Followed& followed, const Said& before, const Said& now) {
+void RuleJudge::report_conflict(RuleState& followed, const Occurrence& before,
+                                const Occurrence& now) {
   const Rule& rule = followed.rule;
   const std::string first = rule_words::of(before.value), second = rule_words::of(now.value);
   const std::string event = rule_words::of(*now.event, rule.keys, keys());
   report(followed, now.node, now.at,
          rule.field == "node" ? fmt::format("{}: {} at {}, then {} at {}", event, first,
-                                            when(before.at), second, when(now.at))
+                                            format_time(before.at), second, format_time(now.at))
                               : fmt::format("{0}: {1} {2} at {3} ({4}), then {1} {5} at {6} ({7})",
-                                            event, rule.field, first, when(before.at), before.node,
-                                            second, when(now.at), now.node));
+                                            event, rule.field, first, format_time(before.at),
+                                            before.node, second, format_time(now.at), now.node));
   // The node is named anyway, so it is not repeated among the fields.
   std::vector<std::string> names;
   Value::List values;
@@ -220,7 +224,7 @@ void RuleJudge::report_conflict(Followed& followed, const Said& before, const Sa
   broken.headline = rule_words::conflict_headline(rule, rule_words::fields(names, values),
                                                   {before.node, first}, {now.node, second});
   if (rule.field != "node") names.push_back(rule.field);
-  for (const Said* each : {&before, &now}) {
+  for (const Occurrence* each : {&before, &now}) {
     Value::List fields = values;
     fields.push_back(each->value);
     broken.events.push_back({each->node, each->at, rule_words::of(*each->event, names, fields)});
@@ -228,19 +232,19 @@ void RuleJudge::report_conflict(Followed& followed, const Said& before, const Sa
 }
 
 // What it says of an event, or, without one, of the whole run.
-void RuleJudge::ask_script(Followed& followed, const NodeEvent* event, Time end) {
+void RuleJudge::call_script(RuleState& followed, const NodeEvent* event, Time end) {
   if (!followed.failure.empty()) return;
   ++followed.judged;
   try {
-    const std::size_t place = followed.rule.place_in_script;
-    const std::string wrong = event != nullptr ? followed.script->take(place, *event)
+    const std::size_t place = followed.rule.number_in_script;
+    const std::string wrong = event != nullptr ? followed.script->check_event(place, *event)
                                                : followed.script->finish(place, end);
     if (wrong.empty()) return;
     const std::string node = event != nullptr ? event->node : "";
     const std::string where =
         event != nullptr
             ? fmt::format("{} at {} ({}): ", shown(event->name, rule_words::longest_shown),
-                          when(event->at), node)
+                          format_time(event->at), node)
             : "";
     report(followed, node, end, where + shown(wrong, max_complaint_size));
     if (event == nullptr) return;
@@ -252,9 +256,9 @@ void RuleJudge::ask_script(Followed& followed, const NodeEvent* event, Time end)
 }
 
 // Empty where enough of them were heard.
-std::string RuleJudge::who_is_missing(const Rule& rule, const Said& event,
+std::string RuleJudge::missing_quorum(const Rule& rule, const Occurrence& event,
                                       const std::set<std::string>& heard) const {
-  if (rule.speakers == Rule::Speakers::listed) {
+  if (rule.quorum == Rule::Quorum::listed) {
     for (const Value& name : event.value.as_list()) {
       if (name.is_string() && heard.contains(name.as_string())) continue;
       return rule_words::of(name) + " should have";
@@ -262,34 +266,34 @@ std::string RuleJudge::who_is_missing(const Rule& rule, const Said& event,
     return "";
   }
   const std::size_t others = heard.size() - heard.count(event.node);
-  const std::size_t half = (hearing_.nodes - std::min(absent_.size(), hearing_.nodes)) / 2;
-  switch (rule.speakers) {
-    case Rule::Speakers::majority:
+  const std::size_t half = (context_.nodes - std::min(absent_.size(), context_.nodes)) / 2;
+  switch (rule.quorum) {
+    case Rule::Quorum::majority:
       if (heard.size() > half) return "";
-      return fmt::format("{} of {} should have", half + 1, hearing_.nodes);
-    case Rule::Speakers::half_of_others:
+      return fmt::format("{} of {} should have", half + 1, context_.nodes);
+    case Rule::Quorum::half_of_others:
       if (others >= half) return "";
       return fmt::format("{} of the others should have", half);
     default:
-      return heard.empty() ? fmt::format("1 of {} should have", hearing_.nodes) : "";
+      return heard.empty() ? fmt::format("1 of {} should have", context_.nodes) : "";
   }
 }
 
-void RuleJudge::look_back(Followed& followed, const Waiting& waiting) {
+void RuleJudge::check_prerequisites(RuleState& followed, const PendingEvent& waiting) {
   const Rule& rule = followed.rule;
   const auto known = followed.others.find(waiting.keys);
   const auto heard = known == followed.others.end() ? std::set<std::string>() : known->second;
-  const std::string missing = who_is_missing(rule, waiting.event, heard);
+  const std::string missing = missing_quorum(rule, waiting.event, heard);
   if (missing.empty()) return;
   std::string what =
       fmt::format("{} at {} ({}), when {} had logged {}, and {}",
-                  rule_words::of(waiting.name, rule.keys, waiting.keys), when(waiting.event.at),
-                  waiting.event.node,
+                  rule_words::of(waiting.name, rule.keys, waiting.keys),
+                  format_time(waiting.event.at), waiting.event.node,
                   heard.empty() ? "nobody" : fmt::format("only {}", fmt::join(heard, " and ")),
-                  ticked(rule.others), missing);
+                  quoted_alternatives(rule.others), missing);
   std::set<std::string> possible = incomplete_logs(followed);
   possible.insert(heard.begin(), heard.end());
-  if (who_is_missing(rule, waiting.event, possible).empty()) {
+  if (missing_quorum(rule, waiting.event, possible).empty()) {
     return report_absence(followed, waiting.event, std::move(what));
   }
   report(followed, waiting.event.node, waiting.event.at, std::move(what));
@@ -297,13 +301,13 @@ void RuleJudge::look_back(Followed& followed, const Waiting& waiting) {
 
 void RuleJudge::forget_before(Time time) {
   const auto is_old = [time](const auto& entry) { return entry.second.at < time; };
-  for (Followed& followed : rules_) {
+  for (RuleState& followed : rules_) {
     if (followed.rule.form == Rule::Form::one) std::erase_if(followed.said, is_old);
     std::erase_if(followed.issued, is_old);
     for (auto& [keys, exchange] : followed.exchanges) {
       if (!exchange.questions.empty()) continue;
       for (auto& [log, times] : exchange.answers) {
-        times.erase(times.begin(), times.lower_bound(time - hearing_.play));
+        times.erase(times.begin(), times.lower_bound(time - context_.max_delay));
       }
       std::erase_if(exchange.answers, [](const auto& log) { return log.second.empty(); });
     }
@@ -314,54 +318,54 @@ void RuleJudge::forget_before(Time time) {
 }
 
 // Nobody ever logged what should come before or after: rather a wrong word than a broken promise.
-bool RuleJudge::lacks_others(const Followed& followed) {
+bool RuleJudge::lacks_others(const RuleState& followed) {
   return !followed.rule.others.empty() && followed.others_heard == 0;
 }
 
 void RuleJudge::finish(Time end) {
-  for (Followed& followed : rules_) {
-    end_moment(followed, Time::max());
+  for (RuleState& followed : rules_) {
+    check_deferred(followed, Time::max());
     if (followed.script && !followed.is_broken && followed.events > 0) {
-      ask_script(followed, nullptr, end);
+      call_script(followed, nullptr, end);
     }
     if (lacks_others(followed)) continue;
     check_deadlines(followed, end);
     for (auto& [keys, ceiling] : followed.ceilings) {
-      if (!followed.is_broken) look_up(followed, ceiling);
+      if (!followed.is_broken) check_ceiling(followed, ceiling);
     }
-    std::ranges::sort(followed.at_end, {}, [](const Waiting& one) { return one.event.at; });
-    for (const Waiting& one : followed.at_end) {
+    std::ranges::sort(followed.at_end, {}, [](const PendingEvent& one) { return one.event.at; });
+    for (const PendingEvent& one : followed.at_end) {
       if (followed.is_broken) break;
-      look_back(followed, one);
+      check_prerequisites(followed, one);
     }
   }
 }
 
-void RuleJudge::report(Followed& followed, const std::string& node, Time at, std::string what) {
+void RuleJudge::report(RuleState& followed, const std::string& node, Time at, std::string what) {
   followed.is_broken = true;
   broken_.push_back({followed.rule.name, followed.rule.has_own_name, std::move(what), node, at});
   broken_.back().purpose = followed.rule.purpose;
 }
 
 // Checks a `reaches` rule. The field `order` orders the events, so they may arrive in any order.
-void RuleJudge::reach(Followed& followed, const NodeEvent& event, bool is_subject) {
+void RuleJudge::check_reaches(RuleState& followed, const NodeEvent& event, bool is_subject) {
   const Rule& rule = followed.rule;
   const Value* const value = number_of(event, is_subject ? rule.field : rule.other_field);
   const Value* const order = number_of(event, rule.order);
   auto& [subjects, others] = followed.reached[keys()];
   if (!(is_subject ? others : subjects).empty()) ++followed.judged;
-  const auto report_violation = [&](const Waiting& one, const Value& at, const Waiting& before,
-                                    const Value& lower) {
-    const auto said = [&](const Waiting& who, const Value& in, const std::string& field) {
+  const auto report_violation = [&](const PendingEvent& one, const Value& at,
+                                    const PendingEvent& before, const Value& lower) {
+    const auto said = [&](const PendingEvent& who, const Value& in, const std::string& field) {
       return fmt::format("{} with {} {} at {} ({}): {} {}",
                          shown(who.name, rule_words::longest_shown), rule.order, rule_words::of(in),
-                         when(who.event.at), who.event.node, field,
+                         format_time(who.event.at), who.event.node, field,
                          rule_words::of(who.event.value));
     };
     report(followed, one.event.node, std::max(one.event.at, before.event.at),
            said(one, at, rule.field) + ", and " + said(before, lower, rule.other_field));
   };
-  const Waiting now{keys(), {*value, event.node, event.at}, event.name};
+  const PendingEvent now{keys(), {*value, event.node, event.at}, event.name};
   if (is_subject) {
     for (auto one = others.begin(); one != others.end() && one->first < *order; ++one) {
       if (one->second.event.value > *value)
@@ -380,47 +384,48 @@ void RuleJudge::reach(Followed& followed, const NodeEvent& event, bool is_subjec
 
 // What a node says in one moment has no order that counts: it is looked at when that is over. Live,
 // where nobody knows the order of two nodes' events, when everything is.
-void RuleJudge::stay_below(Followed& followed, const NodeEvent& event, bool is_subject) {
+void RuleJudge::check_never_passes(RuleState& followed, const NodeEvent& event, bool is_subject) {
   const Rule& rule = followed.rule;
   const Value* const value = number_of(event, is_subject ? rule.field : rule.other_field);
   Ceiling& ceiling = followed.ceilings[keys()];
   const bool is_over = ceiling.below && event.at > ceiling.below->event.at;
-  if (hearing_.is_ordered && is_over && followed.others_heard > 0) {
-    look_up(followed, ceiling);
+  if (context_.is_ordered && is_over && followed.others_heard > 0) {
+    check_ceiling(followed, ceiling);
     if (followed.is_broken) return;
   }
   if (!is_subject) {
     if (!ceiling.reached || *value > ceiling.reached->value) {
-      ceiling.reached = Said{*value, event.node, event.at};
+      ceiling.reached = Occurrence{*value, event.node, event.at};
     }
     return;
   }
   ++followed.judged;
   if (ceiling.below && *value <= ceiling.below->event.value) return;
-  ceiling.below = Waiting{keys(), {*value, event.node, event.at}, event.name};
+  ceiling.below = PendingEvent{keys(), {*value, event.node, event.at}, event.name};
 }
 
-void RuleJudge::look_up(Followed& followed, Ceiling& ceiling) {
-  const std::optional<Waiting> below = std::exchange(ceiling.below, std::nullopt);
+void RuleJudge::check_ceiling(RuleState& followed, Ceiling& ceiling) {
+  const std::optional<PendingEvent> below = std::exchange(ceiling.below, std::nullopt);
   if (!below) return;
-  const Said& event = below->event;
+  const Occurrence& event = below->event;
   if (ceiling.reached && event.value <= ceiling.reached->value) return;
   const Rule& rule = followed.rule;
   report_absence(
       followed, event,
       fmt::format("{} at {} ({}): {} {}, when {}",
-                  rule_words::of(below->name, rule.keys, below->keys), when(event.at), event.node,
-                  rule.field, rule_words::of(event.value),
+                  rule_words::of(below->name, rule.keys, below->keys), format_time(event.at),
+                  event.node, rule.field, rule_words::of(event.value),
                   ceiling.reached
                       ? fmt::format("the highest {} of {} was {} ({})", rule.other_field,
-                                    rule_words::ticked(rule.others),
+                                    rule_words::quoted_alternatives(rule.others),
                                     rule_words::of(ceiling.reached->value), ceiling.reached->node)
-                      : fmt::format("no node had logged {}", rule_words::ticked(rule.others))));
+                      : fmt::format("no node had logged {}",
+                                    rule_words::quoted_alternatives(rule.others))));
 }
 
 // A node has two logs, with no order between them. The lines of its trace have a field `event`.
 std::string RuleJudge::log_of(const NodeEvent& event) const {
-  if (hearing_.is_ordered) return "";
+  if (context_.is_ordered) return "";
   return event.fields.find("event") != nullptr ? event.node + "/trace" : event.node;
 }
 
@@ -480,34 +485,35 @@ bool RuleJudge::has_fields(const Rule& rule, const NodeEvent& event, bool is_sub
 }
 
 // An event that could only satisfy the rule hides no violation: it counts as a missing line.
-void RuleJudge::skip(Followed& followed, const std::string& node, const std::string& event, Time at,
-                     bool is_subject, std::string_view why) {
+void RuleJudge::skip(RuleState& followed, const std::string& node, const std::string& event,
+                     Time at, bool is_subject, std::string_view why) {
   if (!is_subject && followed.rule.form != Rule::Form::reaches) {
     followed.unread.insert(node);
   } else if (++followed.skipped.count == 1) {
-    followed.skipped.first = fmt::format("{} at {} ({}) {}", ticked({event}), when(at), node, why);
+    followed.skipped.first =
+        fmt::format("{} at {} ({}) {}", quoted_alternatives({event}), format_time(at), node, why);
   }
 }
 
-void RuleJudge::note_unread(const std::string& node, const std::string& event, Time at,
-                            std::string_view why) {
+void RuleJudge::note_unparsed(const std::string& node, const std::string& event, Time at,
+                              std::string_view why) {
   const auto rules = concerned_.find(event);
   if (rules == concerned_.end()) return;
-  for (const Concerned& concerned : rules->second) {
-    Followed& followed = rules_[concerned.rule];
+  for (const RuleUse& concerned : rules->second) {
+    RuleState& followed = rules_[concerned.rule];
     const std::string reason = fmt::format("may be in a line that {}", why);
     if (concerned.is_subject) skip(followed, node, event, at, true, reason);
     if (concerned.is_other) skip(followed, node, event, at, false, reason);
   }
 }
 
-std::set<std::string> RuleJudge::incomplete_logs(const Followed& followed) const {
+std::set<std::string> RuleJudge::incomplete_logs(const RuleState& followed) const {
   std::set<std::string> nodes = with_gaps_;
   nodes.insert(followed.unread.begin(), followed.unread.end());
   return nodes;
 }
 
-void RuleJudge::report_absence(Followed& followed, const Said& event, std::string what) {
+void RuleJudge::report_absence(RuleState& followed, const Occurrence& event, std::string what) {
   const std::set<std::string> nodes = incomplete_logs(followed);
   if (nodes.empty()) return report(followed, event.node, event.at, std::move(what));
   if (!followed.excused.empty()) return;
@@ -515,42 +521,43 @@ void RuleJudge::report_absence(Followed& followed, const Said& event, std::strin
                                  fmt::join(nodes, " and "));
 }
 
-std::string RuleJudge::why_not_checked(const Followed& followed) const {
+std::string RuleJudge::why_not_checked(const RuleState& followed) const {
   const Rule& rule = followed.rule;
   if (!followed.failure.empty()) return "its function failed, " + followed.failure;
   if (followed.events == 0) {
-    std::string why = "no node logged " + ticked(rule.events);
+    std::string why = "no node logged " + quoted_alternatives(rule.events);
     for (const std::string& event : rule.events) {
-      const auto pattern = hearing_.patterns.find(event);
-      if (pattern == hearing_.patterns.end()) continue;
+      const auto pattern = context_.patterns.find(event);
+      if (pattern == context_.patterns.end()) continue;
       why += fmt::format("; the pattern of `{}` ({}) matches no line of their logs", event,
                          pattern->second);
     }
     return why;
   }
-  if (lacks_others(followed)) return "no node logged " + ticked(rule.others);
-  if (rule.form == Rule::Form::then && !hearing_.tells_time) return "these logs have no timestamps";
+  if (lacks_others(followed)) return "no node logged " + quoted_alternatives(rule.others);
+  if (rule.form == Rule::Form::then && !context_.has_timestamps)
+    return "these logs have no timestamps";
   if (followed.unanswered > 0) return "the run ended before the rule's deadline";
   std::vector<std::string> fields = rule.keys;
   if (!rule.field.empty()) fields.insert(fields.begin(), rule.field);
   if (!rule.order.empty()) fields.push_back(rule.order);
   if (!rule.list.empty()) fields.push_back(rule.list);
   std::erase(fields, "node");
-  return fmt::format("no {} had {}", ticked(rule.events), fmt::join(fields, " and "));
+  return fmt::format("no {} had {}", quoted_alternatives(rule.events), fmt::join(fields, " and "));
 }
 
-bool RuleJudge::lacks_events(const Followed& followed) const {
+bool RuleJudge::lacks_events(const RuleState& followed) const {
   if (!followed.failure.empty()) return false;
   if (followed.events == 0 || lacks_others(followed)) return true;
-  const bool lacks_times = followed.rule.form == Rule::Form::then && !hearing_.tells_time;
+  const bool lacks_times = followed.rule.form == Rule::Form::then && !context_.has_timestamps;
   return !lacks_times && followed.unanswered == 0;
 }
 
-std::vector<std::string> RuleJudge::not_judged(Lack lack) const {
+std::vector<std::string> RuleJudge::unchecked_rules(UncheckedFilter lack) const {
   std::vector<std::string> reasons;
-  for (const Followed& followed : rules_) {
+  for (const RuleState& followed : rules_) {
     if (followed.is_broken) continue;
-    const std::string& place = followed.rule.place;
+    const std::string& place = followed.rule.location;
     const auto add = [&](const char* verb, const std::string& why) {
       reasons.push_back(fmt::format("rule `{}`{} was not {}: {}", followed.rule.name,
                                     place.empty() ? "" : fmt::format(" ({})", place), verb, why));
@@ -560,12 +567,12 @@ std::vector<std::string> RuleJudge::not_judged(Lack lack) const {
         (followed.judged > 0 && followed.failure.empty() && !lacks_others(followed));
     const Skipped& skipped = followed.skipped;
     if (!followed.excused.empty()) {
-      if (lack == Lack::anything) add("decided", followed.excused);
+      if (lack == UncheckedFilter::anything) add("decided", followed.excused);
     } else if (skipped.count > 0 && (was_tried || followed.events == 0)) {
       add("checked completely",
           fmt::format("it skipped {} event{}: {}", skipped.count,
                       skipped.count == 1 ? "" : "s, first this one", skipped.first));
-    } else if (!was_tried && (lack == Lack::anything || lacks_events(followed))) {
+    } else if (!was_tried && (lack == UncheckedFilter::anything || lacks_events(followed))) {
       add(followed.failure.empty() ? "tried" : "checked", why_not_checked(followed));
     }
   }
@@ -574,30 +581,31 @@ std::vector<std::string> RuleJudge::not_judged(Lack lack) const {
 
 // Records the trigger of a `then` rule, which needs a follow-up with the same keys by its deadline.
 //
-// A follow-up counts if it comes later in the same log, or is in another log and at most `play`
-// older. Both are stored, so either may arrive first. Cost: logarithmic for each event, times the
-// number of logs.
-void RuleJudge::ask(Followed& followed, const NodeEvent& event) {
+// A follow-up counts if it comes later in the same log, or is in another log and at most
+// `max_delay` older. Both are stored, so either may arrive first. Cost: logarithmic for each event,
+// times the number of logs.
+void RuleJudge::note_trigger(RuleState& followed, const NodeEvent& event) {
   Exchange& exchange = followed.exchanges[keys()];
   const std::string own_log = log_of(event);
   for (const auto& [log, times] : exchange.answers) {
-    const auto first = times.lower_bound(event.at - hearing_.play);
+    const auto first = times.lower_bound(event.at - context_.max_delay);
     if (log == own_log || first == times.end()) continue;
-    if (*first - event.at > followed.rule.within + hearing_.play) continue;
+    if (*first - event.at > followed.rule.within + context_.max_delay) continue;
     ++followed.judged;
     return;
   }
-  exchange.questions.emplace(event.at, Waiting{keys(), {{}, event.node, event.at}, event.name});
+  exchange.questions.emplace(event.at,
+                             PendingEvent{keys(), {{}, event.node, event.at}, event.name});
 }
 
-void RuleJudge::answer(Followed& followed, const NodeEvent& event) {
+void RuleJudge::note_follow_up(RuleState& followed, const NodeEvent& event) {
   const auto entry = followed.exchanges.try_emplace(keys()).first;
   auto& [questions, answers] = entry->second;
-  const auto first = questions.lower_bound(event.at - followed.rule.within - hearing_.play);
-  const auto last = questions.upper_bound(event.at + hearing_.play);
+  const auto first = questions.lower_bound(event.at - followed.rule.within - context_.max_delay);
+  const auto last = questions.upper_bound(event.at + context_.max_delay);
   if (first != last) ++followed.judged;
   questions.erase(first, last);
-  if (hearing_.is_ordered && questions.empty()) {
+  if (context_.is_ordered && questions.empty()) {
     followed.exchanges.erase(entry);  // no question that it answers can follow
   } else {
     answers[log_of(event)].insert(event.at);
@@ -605,46 +613,47 @@ void RuleJudge::answer(Followed& followed, const NodeEvent& event) {
 }
 
 // The first answer after the usual deadline. It may still be in time for `of healing`.
-std::optional<Time> RuleJudge::late_answer(const Rule& rule, const Exchange& exchange,
-                                           Time asked) const {
+std::optional<Time> RuleJudge::first_late_follow_up(const Rule& rule, const Exchange& exchange,
+                                                    Time asked) const {
   std::optional<Time> earliest;
   for (const auto& [log, times] : exchange.answers) {
-    const auto first = times.upper_bound(asked + rule.within + hearing_.play);
+    const auto first = times.upper_bound(asked + rule.within + context_.max_delay);
     if (first != times.end()) earliest = std::min(*first, earliest.value_or(*first));
   }
   return earliest;
 }
 
 bool RuleJudge::awaits_answers() const {
-  return std::ranges::any_of(rules_, [&](const Followed& followed) {
-    if (!followed.rule.of_healing || followed.is_broken) return false;
+  return std::ranges::any_of(rules_, [&](const RuleState& followed) {
+    if (!followed.rule.counts_from_healing || followed.is_broken) return false;
     return std::ranges::any_of(followed.exchanges, [&](const auto& entry) {
       const auto& questions = entry.second.questions;
       return !questions.empty() &&
-             !late_answer(followed.rule, entry.second, questions.rbegin()->first);
+             !first_late_follow_up(followed.rule, entry.second, questions.rbegin()->first);
     });
   });
 }
 
-void RuleJudge::check_deadlines(Followed& followed, Time end) {
+void RuleJudge::check_deadlines(RuleState& followed, Time end) {
   const Rule& rule = followed.rule;
-  const Waiting* overdue = nullptr;  // the earliest
+  const PendingEvent* overdue = nullptr;  // the earliest
   for (const auto& [keys, exchange] : followed.exchanges) {
     for (const auto& [asked, question] : exchange.questions) {
-      const std::optional<Time> answered = late_answer(rule, exchange, asked);
+      const std::optional<Time> answered = first_late_follow_up(rule, exchange, asked);
       (answered ? followed.judged : followed.unanswered) += 1;
-      if ((rule.of_healing && !healed_) || gone_.contains(question.event.node)) continue;
-      const Time from = rule.of_healing ? std::max(asked, *healed_) : asked;
-      if (answered.value_or(end) - from <= rule.within + hearing_.play) continue;
+      if ((rule.counts_from_healing && !healed_) || gone_.contains(question.event.node)) continue;
+      const Time from = rule.counts_from_healing ? std::max(asked, *healed_) : asked;
+      if (answered.value_or(end) - from <= rule.within + context_.max_delay) continue;
       if (overdue == nullptr || asked < overdue->event.at) overdue = &question;
     }
   }
   if (overdue == nullptr) return;
   std::string what = fmt::format(
       "{} at {} ({}), and no {} within {}{}",
-      rule_words::of(overdue->name, rule.keys, overdue->keys), when(overdue->event.at),
-      overdue->event.node, rule_words::ticked(rule.others), rule_words::of(Time(rule.within)),
-      rule.of_healing ? fmt::format(" of healing at {}", when(*healed_)) : "");
+      rule_words::of(overdue->name, rule.keys, overdue->keys), format_time(overdue->event.at),
+      overdue->event.node, rule_words::quoted_alternatives(rule.others),
+      rule_words::of(Time(rule.within)),
+      rule.counts_from_healing ? fmt::format(" of healing at {}", format_time(*healed_)) : "");
   if (!is_delayed_) return report_absence(followed, overdue->event, std::move(what));
   followed.excused = what + "; but the logs grew faster than faultrig read them";
 }

@@ -4,8 +4,8 @@
 // of each node's own events is known, and each arrives a little late. The verdict is then the same
 // for every interleaving of the logs: whatever depends on another node is decided at the end, and
 // times have some slack. A rule that skipped an event, or that only missing lines could satisfy, is
-// reported by `not_judged`. Cost: one hash lookup, about 100 ns, for each rule that mentions an
-// event. Memory is linear in the distinct keys, and for `grows` and `then` in the events.
+// reported by `unchecked_rules`. Cost: one hash lookup, about 100 ns, for each rule that mentions
+// an event. Memory is linear in the distinct keys, and for `grows` and `then` in the events.
 #pragma once
 
 #include <cstdint>
@@ -48,15 +48,15 @@ struct BrokenRule {
 class RuleJudge {
  public:
   // Describes the cluster, and how precisely its events are observed.
-  struct Hearing {
-    std::size_t nodes = 0;   // in the cluster
-    bool is_ordered = true;  // the events of all nodes arrive in their true order
-    Duration play{};         // the maximum delay with which an event is received
-    bool tells_time = true;  // if false, the times of events are line numbers
+  struct Context {
+    std::size_t nodes = 0;       // in the cluster
+    bool is_ordered = true;      // the events of all nodes arrive in their true order
+    Duration max_delay{};        // the maximum delay with which an event is received
+    bool has_timestamps = true;  // if false, the times of events are line numbers
     // For each event that a log pattern extracts, where that pattern is defined: "target.toml:12".
     std::map<std::string, std::string> patterns = {};
   };
-  RuleJudge(std::vector<Rule> rules, const Hearing& hearing);
+  RuleJudge(std::vector<Rule> rules, const Context& hearing);
 
   // Checks the next event. Times must ascend, at least within each node's log.
   void take(const NodeEvent& event);
@@ -64,9 +64,9 @@ class RuleJudge {
   void note_gap(const std::string& node) { with_gaps_.insert(node); }
   // Records that a log line may have been this event, but could not be parsed. `why` completes "the
   // line ...".
-  void note_unread(const std::string& node, const std::string& event, Time at,
-                   std::string_view why);
-  // Records that events arrived later than `play` allows, so that their times prove nothing.
+  void note_unparsed(const std::string& node, const std::string& event, Time at,
+                     std::string_view why);
+  // Records that events arrived later than `max_delay` allows, so that their times prove nothing.
   void note_delay() { is_delayed_ = true; }
   // Records that a node joins or leaves the cluster, so that a majority need not count it.
   void note_absent(const std::string& node) { absent_.insert(node); }
@@ -87,28 +87,28 @@ class RuleJudge {
   // Returns the first violation of each rule, in the order of discovery.
   const std::vector<BrokenRule>& broken() const { return broken_; }
   // Selects all incompletely checked rules, or only those whose events or fields were not logged.
-  enum class Lack { anything, events };
+  enum class UncheckedFilter { anything, events };
   // Returns the rules that were not checked completely, each with the reason: "no node logged
   // `voted`", a skipped event, or an error in a script.
-  std::vector<std::string> not_judged(Lack lack = Lack::anything) const;
+  std::vector<std::string> unchecked_rules(UncheckedFilter lack = UncheckedFilter::anything) const;
 
  private:
   // One occurrence of an event, with the value of the field that the rule compares.
-  struct Said {
+  struct Occurrence {
     Value value;
     std::string node;
     Time at{};
     const std::string* event = nullptr;  // its name in the rule; set by compare()
   };
   // An event whose check has to wait for other events.
-  struct Waiting {
+  struct PendingEvent {
     Value::List keys;
-    Said event;
+    Occurrence event;
     std::string name;
   };
   // The triggers of a `then` rule that have no timely follow-up yet, and the follow-ups by log.
   struct Exchange {
-    std::multimap<Time, Waiting> questions;
+    std::multimap<Time, PendingEvent> questions;
     std::map<std::string, std::set<Time>> answers;
   };
   // How many events a rule could not check, and the reason for the first.
@@ -117,7 +117,7 @@ class RuleJudge {
     std::string first;
   };
   // For each value of a `reaches` rule's `order` field, the event with the lowest or highest value.
-  using Reached = std::map<Value, Waiting>;
+  using Reached = std::map<Value, PendingEvent>;
   // Pointers to the key fields of an event, so that a lookup need not copy them.
   using FoundKeys = std::vector<const Value*>;
   struct HashOfKeys {
@@ -136,19 +136,20 @@ class RuleJudge {
   // The state of a `never_passes` rule: the highest value of `others` so far, and the highest
   // constrained event that has not been compared with it, as more may follow at the same instant.
   struct Ceiling {
-    std::optional<Said> reached;
-    std::optional<Waiting> below;
+    std::optional<Occurrence> reached;
+    std::optional<PendingEvent> below;
   };
   // A rule and the state of its check.
-  struct Followed {
+  struct RuleState {
     Rule rule;
     std::uint64_t events = 0, others_heard = 0, judged = 0;
-    ByKeys<Said> said;
+    ByKeys<Occurrence> said;
     ByKeys<std::set<std::string>> others;  // the nodes that logged one of Rule::others
-    std::vector<Waiting> at_end;           // to be checked when the run ends
-    std::vector<Waiting> just_now;         // to be checked when time advances
+    std::vector<PendingEvent> at_end;      // to be checked when the run ends
+    std::vector<PendingEvent> just_now;    // to be checked when time advances
     std::map<Value::List, Exchange> exchanges;
-    ByKeys<Said> issued;  // for `grows` without a global order: by keys and value, of any node
+    ByKeys<Occurrence>
+        issued;  // for `grows` without a global order: by keys and value, of any node
     Skipped skipped;
     std::set<std::string> unread;  // nodes with a skipped event of Rule::others
     std::string excused;           // the first violation that missing lines may explain
@@ -161,59 +162,60 @@ class RuleJudge {
   };
 
   // A rule that mentions an event, in Rule::events (`is_subject`) or in Rule::others.
-  struct Concerned {
+  struct RuleUse {
     std::size_t rule;
     bool is_subject, is_other;
   };
 
-  void note_concerned(std::size_t rule);
-  std::string when(Time at) const;
-  void take(const NodeEvent& event, const Concerned& concerned);
+  void index_rule(std::size_t rule);
+  std::string format_time(Time at) const;
+  void take(const NodeEvent& event, const RuleUse& concerned);
   std::string log_of(const NodeEvent& event) const;
   const Value* field_of(const NodeEvent& event, const std::string& name);
   const Value* number_of(const NodeEvent& event, const std::string& name);
   bool find_keys(const NodeEvent& event, const std::vector<std::string>& names);
   bool has_fields(const Rule& rule, const NodeEvent& event, bool is_subject);
-  void skip(Followed& followed, const std::string& node, const std::string& event, Time at,
+  void skip(RuleState& followed, const std::string& node, const std::string& event, Time at,
             bool is_subject, std::string_view why);
   Value::List keys() const;  // returns a copy of the keys that find_keys() found
   // Checks an event of an `after` rule, or defers it if its prerequisites may still arrive.
-  void hold(Followed& followed, const NodeEvent& event);
+  void check_after(RuleState& followed, const NodeEvent& event);
   // Checks an event of a `one`, `grows` or `never_falls` rule against the earlier ones.
-  void compare(Followed& followed, const NodeEvent& event);
-  void report_conflict(Followed& followed, const Said& before, const Said& now);
-  void note_other(Followed& followed, const NodeEvent& event);
-  void ask_script(Followed& followed, const NodeEvent* event, Time end);
-  static bool lacks_others(const Followed& followed);
-  bool lacks_events(const Followed& followed) const;
-  std::string why_not_checked(const Followed& followed) const;
-  std::set<std::string> incomplete_logs(const Followed& followed) const;
+  void compare(RuleState& followed, const NodeEvent& event);
+  void report_conflict(RuleState& followed, const Occurrence& before, const Occurrence& now);
+  void note_other(RuleState& followed, const NodeEvent& event);
+  void call_script(RuleState& followed, const NodeEvent* event, Time end);
+  static bool lacks_others(const RuleState& followed);
+  bool lacks_events(const RuleState& followed) const;
+  std::string why_not_checked(const RuleState& followed) const;
+  std::set<std::string> incomplete_logs(const RuleState& followed) const;
   // Reports a violation that rests on the absence of an event. It is certain only if all logs are
   // complete.
-  void report_absence(Followed& followed, const Said& event, std::string what);
+  void report_absence(RuleState& followed, const Occurrence& event, std::string what);
   // Describes the quorum that an `after` rule lacks; empty if the nodes in `heard` suffice.
-  std::string who_is_missing(const Rule& rule, const Said& event,
+  std::string missing_quorum(const Rule& rule, const Occurrence& event,
                              const std::set<std::string>& heard) const;
-  void look_back(Followed& followed, const Waiting& waiting);
-  void end_moment(Followed& followed, Time now);
+  void check_prerequisites(RuleState& followed, const PendingEvent& waiting);
+  void check_deferred(RuleState& followed, Time now);
 
   // These check `then` rules.
-  void ask(Followed& followed, const NodeEvent& event);
-  void answer(Followed& followed, const NodeEvent& event);
-  std::optional<Time> late_answer(const Rule& rule, const Exchange& exchange, Time asked) const;
-  void check_deadlines(Followed& followed, Time end);
+  void note_trigger(RuleState& followed, const NodeEvent& event);
+  void note_follow_up(RuleState& followed, const NodeEvent& event);
+  std::optional<Time> first_late_follow_up(const Rule& rule, const Exchange& exchange,
+                                           Time asked) const;
+  void check_deadlines(RuleState& followed, Time end);
 
   // These check `reaches` and `never_passes` rules.
-  void reach(Followed& followed, const NodeEvent& event, bool is_subject);
-  void stay_below(Followed& followed, const NodeEvent& event, bool is_subject);
-  void look_up(Followed& followed, Ceiling& ceiling);
+  void check_reaches(RuleState& followed, const NodeEvent& event, bool is_subject);
+  void check_never_passes(RuleState& followed, const NodeEvent& event, bool is_subject);
+  void check_ceiling(RuleState& followed, Ceiling& ceiling);
 
-  void report(Followed& followed, const std::string& node, Time at, std::string what);
+  void report(RuleState& followed, const std::string& node, Time at, std::string what);
 
-  Hearing hearing_;
-  std::vector<Followed> rules_;
-  std::unordered_map<std::string, std::vector<Concerned>> concerned_;  // by the event's name
-  std::unordered_map<std::string, Value> nodes_;                       // their names, as values
+  Context context_;
+  std::vector<RuleState> rules_;
+  std::unordered_map<std::string, std::vector<RuleUse>> concerned_;  // by the event's name
+  std::unordered_map<std::string, Value> nodes_;                     // their names, as values
   std::map<std::string, Value> renewed_;  // the key that each replaced node now has
   FoundKeys found_;                       // the keys of the current event
   std::deque<Value> converted_;           // its numbers that were logged as text

@@ -59,7 +59,7 @@ std::string conflict_headline(const Rule& rule, const std::string& keys, const L
                      rule.field, first.value, first.node, second.value, second.node);
 }
 
-std::string ticked(const std::vector<std::string>& words) {
+std::string quoted_alternatives(const std::vector<std::string>& words) {
   return fmt::format("`{}`", fmt::join(words, "` or `"));
 }
 

@@ -21,7 +21,7 @@ std::string of(Time at);
 std::string of(const std::string& event, const std::vector<std::string>& names,
                const Value::List& keys);
 // Lists alternatives in backticks: "`voted` or `stood`".
-std::string ticked(const std::vector<std::string>& words);
+std::string quoted_alternatives(const std::vector<std::string>& words);
 // Formats fields with their values: "term 3, node n2".
 std::string fields(const std::vector<std::string>& names, const Value::List& keys);
 

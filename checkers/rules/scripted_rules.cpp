@@ -66,7 +66,7 @@ std::vector<Rule> read_rule_script(const ScriptFile& file) {
         if (event.is_string()) rule.events.push_back(event.as_string());
       }
       rule.script = shared;
-      rule.place_in_script = rules.size() + 1;
+      rule.number_in_script = rules.size() + 1;
       rules.push_back(std::move(rule));
     }
   }
@@ -90,19 +90,19 @@ RuleScript::RuleScript(const ScriptFile& file, bool is_live, std::size_t nodes)
   script_->call("faultrig_begin", about);
 }
 
-std::string RuleScript::take(std::size_t rule, const NodeEvent& event) {
+std::string RuleScript::check_event(std::size_t rule, const NodeEvent& event) {
   if (holds_.size() < rule) holds_.resize(rule);
   std::optional<int>& holds = holds_[rule - 1];
   if (!holds) {
     const std::array<Value, 1> place = {Value(rule)};
-    holds = script_->keep("faultrig_holds", place);
+    holds = script_->store_function("faultrig_holds", place);
   }
   std::array<ScriptField, 4> told = {{{"fields", &event.fields}}};
   std::size_t count = 1;
   if (needs_name_) told.at(count++) = {"name", event.name};
   if (needs_node_) told.at(count++) = {"node", event.node};
   if (needs_time_) told.at(count++) = {"time", seconds_of(event.at)};
-  return complaint(name_, script_->call_kept(*holds, std::span(told.data(), count)));
+  return complaint(name_, script_->call_stored(*holds, std::span(told.data(), count)));
 }
 
 std::string RuleScript::finish(std::size_t rule, Time end) {

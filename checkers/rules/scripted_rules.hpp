@@ -35,7 +35,7 @@ class RuleScript {
   RuleScript(const ScriptFile& file, bool is_live, std::size_t nodes);
   // These call the script's rule number `rule` with an event, or at the end of the run. They return
   // the violation, or an empty string, and throw ScriptError.
-  std::string take(std::size_t rule, const NodeEvent& event);
+  std::string check_event(std::size_t rule, const NodeEvent& event);
   std::string finish(std::size_t rule, Time end);
 
  private:

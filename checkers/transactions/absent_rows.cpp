@@ -103,7 +103,7 @@ class AbsenceResolver {
     } else if (dirty != none) {
       choose_version(history_, access, dirty);
     } else {
-      history_.misses.push_back({reader, key_name(*history_.keys[key].name)});
+      history_.misses.push_back({reader, canonical_key(*history_.keys[key].name)});
     }
   }
 
@@ -145,7 +145,7 @@ class AbsenceGuesser {
         : events(std::move(graph)), order(events, sorted) {}
 
     EventGraph events;
-    GrowingOrder order;
+    IncrementalTopologicalOrder order;
   };
 
   std::uint32_t writer_of(std::uint32_t version) const { return history_.versions[version].writer; }
@@ -156,7 +156,7 @@ class AbsenceGuesser {
     return *history_.versions[version].value == deleted_row();
   }
   bool precedes(std::uint32_t first, std::uint32_t second) const {
-    return history_.lives[first].end < history_.lives[second].begin;
+    return history_.intervals[first].end < history_.intervals[second].begin;
   }
 
   void presume_orders() {
@@ -166,7 +166,7 @@ class AbsenceGuesser {
     }
     for (std::vector<std::uint32_t>& order : orders_) {
       std::ranges::sort(order, {}, [&](std::uint32_t version) {
-        const TransactionHistory::Life& life = history_.lives[writer_of(version)];
+        const TransactionHistory::Interval& life = history_.intervals[writer_of(version)];
         return std::pair(history_.versions[version].position,
                          life.end == Operation::never ? life.begin : life.end);
       });
@@ -225,17 +225,20 @@ class AbsenceGuesser {
   // The level itself matters most. Stronger ones follow, since most databases keep more than they
   // are checked against, and an order is found sooner at a stronger level.
   void add_guides(IsolationLevel level) {
-    const CycleRule rule = limits_of(level).rule;
-    if (rule == CycleRule::writes || (rule == CycleRule::dependencies && !is_view(level))) return;
+    const CycleRule rule = forbidden_cycles_of(level).rule;
+    if (rule == CycleRule::writes ||
+        (rule == CycleRule::dependencies && !is_atomic_view_level(level)))
+      return;
     const DependencyGraph graph = presumed_graph();
     const auto add = [&](IsolationLevel guide) {
-      EventGraph events(graph, limits_of(guide));
+      EventGraph events(graph, forbidden_cycles_of(guide));
       const std::vector<std::uint32_t> sorted = EventReach::sorted(events);
       if (sorted.size() < events.size()) return false;
       guides_.emplace_back(std::move(events), sorted);
       return true;
     };
-    if (rule == CycleRule::any || rule == CycleRule::apart || rule == CycleRule::after_read) {
+    if (rule == CycleRule::any || rule == CycleRule::nonadjacent_rw ||
+        rule == CycleRule::after_read) {
       add(level);
     }
     for (const IsolationLevel snapshot :
@@ -295,7 +298,7 @@ class AbsenceGuesser {
       if (steps_ == 0) break;
       const std::size_t before = guide.order.added();
       const bool fits = place(guide, read, version);
-      if (!fits || !keeps) guide.order.take_back_to(before);
+      if (!fits || !keeps) guide.order.undo_to(before);
       if (!fits) break;
       ++accepted;
     }

@@ -15,7 +15,9 @@ namespace {
 
 constexpr std::size_t longest_shown = 160;
 
-bool is_same_key(const Value& a, const Value& b) { return a == b || key_name(a) == key_name(b); }
+bool is_same_key(const Value& a, const Value& b) {
+  return a == b || canonical_key(a) == canonical_key(b);
+}
 
 }  // namespace
 
@@ -23,36 +25,36 @@ std::string shown_value(const Value& value) {
   return value.is_nil() ? "nil" : shown(value.to_string(), longest_shown);
 }
 
-std::optional<AccessText> access_text_from(const Value& text) {
+std::optional<ParsedAccess> parse_access(const Value& text) {
   static const Value unsaid;
   if (!text.is_list()) return std::nullopt;
   const Value::List& parts = text.as_list();
   if (parts.size() < 2 || parts.size() > 3 || !parts[0].is_string()) return std::nullopt;
   std::string_view word = parts[0].as_string();
   if (word.starts_with(':')) word.remove_prefix(1);  // a keyword that somebody printed into JSON
-  const auto is = [&](AccessText::Kind kind) {
-    return AccessText{kind, &parts[1], parts.size() == 3 ? &parts[2] : &unsaid};
+  const auto is = [&](ParsedAccess::Kind kind) {
+    return ParsedAccess{kind, &parts[1], parts.size() == 3 ? &parts[2] : &unsaid};
   };
-  if (word == "r" || word == "read") return is(AccessText::Kind::read);
+  if (word == "r" || word == "read") return is(ParsedAccess::Kind::read);
   if (parts.size() < 3) return std::nullopt;
-  if (word == "w" || word == "write") return is(AccessText::Kind::write);
-  if (word == "append") return is(AccessText::Kind::append);
-  if (word == "unmatched") return is(AccessText::Kind::unmatched);
+  if (word == "w" || word == "write") return is(ParsedAccess::Kind::write);
+  if (word == "append") return is(ParsedAccess::Kind::append);
+  if (word == "unmatched") return is(ParsedAccess::Kind::unmatched);
   return std::nullopt;
 }
 
-bool answers_access(const AccessText& asked, const AccessText& told) {
+bool access_matches(const ParsedAccess& asked, const ParsedAccess& told) {
   if (asked.kind != told.kind || !is_same_key(*asked.key, *told.key)) return false;
-  return asked.kind == AccessText::Kind::read || asked.value->is_nil() || told.value->is_nil() ||
+  return asked.kind == ParsedAccess::Kind::read || asked.value->is_nil() || told.value->is_nil() ||
          *asked.value == *told.value;
 }
 
-std::string why_not_answered(const Value& request, const Value& answer) {
+std::string response_mismatch(const Value& request, const Value& answer) {
   const Value::List& asked = request.as_list();
   if (answer.is_nil()) {
     const bool reads = std::any_of(asked.begin(), asked.end(), [](const Value& text) {
-      const auto access = access_text_from(text);
-      return access && access->kind == AccessText::Kind::read;
+      const auto access = parse_access(text);
+      return access && access->kind == ParsedAccess::Kind::read;
     });
     return reads ? "the response is nil and does not show what was read" : "";
   }
@@ -64,15 +66,15 @@ std::string why_not_answered(const Value& request, const Value& answer) {
                        told.size());
   }
   for (std::size_t i = 0; i < asked.size(); ++i) {
-    const auto request_part = access_text_from(asked[i]), answer_part = access_text_from(told[i]);
-    if (request_part && answer_part && answers_access(*request_part, *answer_part)) continue;
+    const auto request_part = parse_access(asked[i]), answer_part = parse_access(told[i]);
+    if (request_part && answer_part && access_matches(*request_part, *answer_part)) continue;
     return fmt::format("{} was requested, but the response has {}", shown_value(asked[i]),
                        shown_value(told[i]));
   }
   return "";
 }
 
-Value key_name(const Value& key) {
+Value canonical_key(const Value& key) {
   if (!key.is_string()) return key;
   const std::string& name = key.as_string();
   const auto number = whole<std::int64_t>(name);

@@ -11,7 +11,7 @@
 namespace faultrig {
 
 // A parsed micro-operation. It points into the Value that it was parsed from.
-struct AccessText {
+struct ParsedAccess {
   // `unmatched`: a row that a query did not return (predicate_reads.hpp).
   enum class Kind { read, write, append, unmatched };
 
@@ -21,22 +21,22 @@ struct AccessText {
 };
 
 // Parses a micro-operation. Returns nullopt if the value is not one.
-std::optional<AccessText> access_text_from(const Value& text);
+std::optional<ParsedAccess> parse_access(const Value& text);
 
 // Returns whether the response step `told` matches the request step `asked` in kind, key and
 // written value. A nil value matches any.
-bool answers_access(const AccessText& asked, const AccessText& told);
+bool access_matches(const ParsedAccess& asked, const ParsedAccess& told);
 
 // Returns why the response does not match the request, which must be a list; empty if it matches.
 // It must have the same steps in the same order. A nil response matches only a request without
 // reads.
-std::string why_not_answered(const Value& request, const Value& answer);
+std::string response_mismatch(const Value& request, const Value& answer);
 
 // Formats a value for an error message, shortened if it is long.
 std::string shown_value(const Value& value);
 
 // Returns the canonical form of a key. 7, "7" and :7 are the same key, since JSON maps have only
 // string keys.
-Value key_name(const Value& key);
+Value canonical_key(const Value& key);
 
 }  // namespace faultrig

@@ -40,7 +40,7 @@ class OrderAssumer {
     std::unordered_map<ProcessId, std::unordered_map<std::uint32_t, std::uint32_t>> left;
     for (std::uint32_t i = 0; i < history_.size(); ++i) {
       for (const Meeting& meeting : meetings_of(i)) {
-        auto& seen = left[history_.lives[i].process];
+        auto& seen = left[history_.intervals[i].process];
         const auto [last, is_first] = seen.try_emplace(meeting.key, meeting.last);
         if (!is_first) put_before(std::exchange(last->second, meeting.last), meeting.first);
       }
@@ -56,7 +56,7 @@ class OrderAssumer {
     };
     std::unordered_map<std::uint32_t, std::vector<Ended>> front;           // of a key
     std::unordered_map<std::uint64_t, std::vector<std::uint32_t>> passed;  // by who met which key
-    for (const TransactionMoment& moment : moments_of(history_)) {
+    for (const TransactionBoundary& moment : transaction_boundaries(history_)) {
       if (moment.transaction == none) continue;
       for (const Meeting& meeting : meetings_of(moment.transaction)) {
         std::vector<Ended>& ended = front[meeting.key];

@@ -72,7 +72,7 @@ class CompactTransactionReader {
       return false;
     }
     if (history_.kind == TransactionHistory::Kind::registers) settle_start();
-    settle_commits(history_, {});
+    mark_committed(history_, {});
     return true;
   }
 
@@ -81,14 +81,14 @@ class CompactTransactionReader {
   using StepKind = CompactStep::Kind;
 
   bool add_accesses() {
-    reserve_large(history_.lives, compact_.operations.size());
+    reserve_large(history_.intervals, compact_.operations.size());
     reserve_large(history_.accesses_begin, compact_.operations.size() + 1);
     reserve_large(history_.accesses, compact_.steps.size());
     reserve_large(values_, compact_.steps.size());
     for (const CompactOperation& operation : compact_.operations) {
       const std::uint32_t transaction = history_.size();
       const bool is_ok = operation.outcome == Outcome::ok;
-      history_.lives.push_back(
+      history_.intervals.push_back(
           {compact_.values.value_of(operation.process).as_integer(), operation.invoked_at,
            history_.has_real_time ? operation.completed_at() : Operation::never,
            operation.outcome});
@@ -140,7 +140,7 @@ class CompactTransactionReader {
     for (std::size_t key = 0; key < key_cells_.size(); ++key) {
       const Value& name = result_.key_names.emplace_back(compact_.values.value_of(key_cells_[key]));
       history_.keys[key].name = &name;
-      if (name.is_string() && key_name(name) != name) return false;  // "7" is also 7
+      if (name.is_string() && canonical_key(name) != name) return false;  // "7" is also 7
     }
     return true;
   }
@@ -199,7 +199,7 @@ class CompactTransactionReader {
 
   // Registers that are never read as nil may start as 0.
   void settle_start() {
-    if (!has_read_nil_) find_start(history_);
+    if (!has_read_nil_) infer_initial_value(history_);
     if (history_.start == nullptr) return;
     for (Access& access : history_.accesses) {
       if (history_.versions[access.version].writer == TransactionHistory::initial) {

@@ -16,7 +16,7 @@ bool misses_writes(CycleRule rule) {
          rule != CycleRule::causes;
 }
 
-bool is_allowed(Dependency kind, const CycleLimits& limits) {
+bool is_allowed(Dependency kind, const ForbiddenCycles& limits) {
   switch (kind) {
     case Dependency::write_write:
       return limits.rule != CycleRule::causes;
@@ -46,8 +46,8 @@ constexpr std::uint32_t copies = 2;
 // The copy in which an edge ends; nothing where the rule forbids the edge.
 std::optional<std::uint32_t> copy_after(CycleRule rule, std::uint32_t copy, Dependency kind) {
   if (kind == Dependency::relay) return copy;
-  const bool misses = is_missed(kind);
-  if (rule == CycleRule::apart) {
+  const bool misses = is_anti_dependency(kind);
+  if (rule == CycleRule::nonadjacent_rw) {
     if (misses && copy == 1) return std::nullopt;
     return misses ? 1 : 0;
   }
@@ -58,14 +58,15 @@ std::optional<std::uint32_t> copy_after(CycleRule rule, std::uint32_t copy, Depe
   return 0;
 }
 
-DependencyGraph with_copies(const Tangle& tangle, const CycleLimits& limits,
+DependencyGraph with_copies(const CyclicSubgraph& tangle, const ForbiddenCycles& limits,
                             const std::vector<bool>* left_out) {
   const DependencyGraph& graph = tangle.graph;
   const auto is_out = [&](std::uint32_t node) {
     return left_out != nullptr && graph.is_transaction(node) &&
            (*left_out)[tangle.transaction_of[node]];
   };
-  const bool needs_copies = limits.rule == CycleRule::apart || limits.rule == CycleRule::after_read;
+  const bool needs_copies =
+      limits.rule == CycleRule::nonadjacent_rw || limits.rule == CycleRule::after_read;
   std::vector<DependencyGraph::FullEdge> edges;
   for (std::uint32_t node = 0; node < graph.nodes(); ++node) {
     if (is_out(node)) continue;
@@ -80,7 +81,7 @@ DependencyGraph with_copies(const Tangle& tangle, const CycleLimits& limits,
   return {graph.transactions() * copies, graph.nodes() * copies, edges};
 }
 
-std::optional<Cycle> shortest_around(const Tangle& tangle, const DependencyGraph& graph,
+std::optional<Cycle> shortest_around(const CyclicSubgraph& tangle, const DependencyGraph& graph,
                                      std::uint64_t& steps) {
   const Components components = strong_components(graph);
   if (components.empty()) return std::nullopt;
@@ -91,41 +92,43 @@ std::optional<Cycle> shortest_around(const Tangle& tangle, const DependencyGraph
   const auto size_of = [&](std::uint32_t node) { return components.sizes[components.of[node]]; };
   std::stable_sort(starts.begin(), starts.end(),
                    [&](std::uint32_t a, std::uint32_t b) { return size_of(a) < size_of(b); });
-  WaySearch search(graph);
-  Way best;
+  DependencyPathSearch search(graph);
+  DependencyPath best;
   std::size_t limit = std::size_t{graph.nodes()} + 1;
   for (const std::uint32_t start : starts) {
     if (!best.empty() && (steps == 0 || limit <= 2)) break;
-    auto way = search.way(start, start, limit, &components, steps);
+    auto way = search.shortest_path(start, start, limit, &components, steps);
     if (!way.empty()) {
       limit = length_of(way);
       best = std::move(way);
     }
-    search.close(start);
+    search.exclude(start);
   }
   return cycle_of(tangle, best, copies);
 }
 
 // Cycles with one edge that misses a write: back from its end without another. What causes what is
 // seen, not written over.
-CycleAnswer with_one_missed(const Tangle& tangle, const CycleLimits& limits, std::uint64_t& steps) {
-  const CycleLimits others{CycleRule::dependencies, limits.has_sessions, limits.has_real_time};
+CycleSearchResult with_one_missed(const CyclicSubgraph& tangle, const ForbiddenCycles& limits,
+                                  std::uint64_t& steps) {
+  const ForbiddenCycles others{CycleRule::dependencies, limits.has_sessions, limits.has_real_time};
   DependencyGraph known = with_copies(tangle, others, nullptr);
   if (auto cycle = shortest_around(tangle, known, steps)) return {true, std::move(cycle)};
-  if (!has_cycle(tangle, {CycleRule::apart, limits.has_sessions, limits.has_real_time})) return {};
+  if (!has_cycle(tangle, {CycleRule::nonadjacent_rw, limits.has_sessions, limits.has_real_time}))
+    return {};
   if (limits.rule == CycleRule::causal) {
     known = with_copies(tangle, {CycleRule::causes, limits.has_sessions, false}, nullptr);
   }
-  WaySearch search(known);
-  Way best;
+  DependencyPathSearch search(known);
+  DependencyPath best;
   std::size_t limit = std::size_t{known.nodes()} + 1;
   for (std::uint32_t node = 0; node < tangle.graph.transactions(); ++node) {
     for (const DependencyGraph::Edge edge : tangle.graph.edges_of(node)) {
-      if (!is_missed(edge.dependency())) continue;
+      if (!is_anti_dependency(edge.dependency())) continue;
       if (steps == 0)
-        return best.empty() ? CycleAnswer{false, {}}
-                            : CycleAnswer{true, cycle_of(tangle, best, copies)};
-      auto way = search.way(edge.to * copies, node * copies, limit, nullptr, steps);
+        return best.empty() ? CycleSearchResult{false, {}}
+                            : CycleSearchResult{true, cycle_of(tangle, best, copies)};
+      auto way = search.shortest_path(edge.to * copies, node * copies, limit, nullptr, steps);
       if (way.empty()) continue;
       limit = length_of(way);
       way.insert(way.begin(), {node * copies, edge.dependency()});
@@ -137,8 +140,8 @@ CycleAnswer with_one_missed(const Tangle& tangle, const CycleLimits& limits, std
 }
 
 // Cycles with at most one transaction that only reads.
-CycleAnswer of_updates(const Tangle& tangle, const CycleLimits& limits,
-                       const std::vector<bool>& only_reads, std::uint64_t& steps) {
+CycleSearchResult of_updates(const CyclicSubgraph& tangle, const ForbiddenCycles& limits,
+                             const std::vector<bool>& only_reads, std::uint64_t& steps) {
   const DependencyGraph updates = with_copies(tangle, limits, &only_reads);
   if (auto cycle = shortest_around(tangle, updates, steps)) return {true, std::move(cycle)};
   std::vector<bool> left_out = only_reads;
@@ -159,8 +162,8 @@ CycleAnswer of_updates(const Tangle& tangle, const CycleLimits& limits,
 enum class Letter : std::uint8_t { write, read, miss };
 
 Letter letter_of(Dependency kind) {
-  if (is_missed(kind)) return Letter::miss;
-  return is_seen(kind) ? Letter::read : Letter::write;
+  if (is_anti_dependency(kind)) return Letter::miss;
+  return is_read_dependency(kind) ? Letter::read : Letter::write;
 }
 
 constexpr std::int8_t forbidden = -1;
@@ -180,9 +183,12 @@ constexpr std::array<KindOfCycle, 5> kinds_of_cycles = {{
     // G1c: and at least one read.
     {2, 1, CycleRule::dependencies, {{{0, 1, no}, {1, 1, no}}}},
     // G-single: one missed write, the first step.
-    {2, 1, CycleRule::apart, {{{no, no, 1}, {1, 1, no}}}},
+    {2, 1, CycleRule::nonadjacent_rw, {{{no, no, 1}, {1, 1, no}}}},
     // G-nonadjacent: it begins with a missed write, and others come apart from it and each other.
-    {5, 4, CycleRule::apart, {{{no, no, 1}, {2, 2, no}, {2, 2, 3}, {4, 4, no}, {4, 4, 3}}}},
+    {5,
+     4,
+     CycleRule::nonadjacent_rw,
+     {{{no, no, 1}, {2, 2, no}, {2, 2, 3}, {4, 4, no}, {4, 4, 3}}}},
     // G2: it begins and ends with a missed write.
     {3, 1, CycleRule::any, {{{no, no, 1}, {2, 2, 1}, {2, 2, 1}}}},
 }};
@@ -196,20 +202,20 @@ constexpr std::array<OrdersThatCount, 3> orders_that_count = {
 
 class KindSearch {
  public:
-  KindSearch(const Tangle& tangle, const KindOfCycle& kind, const OrdersThatCount& orders)
+  KindSearch(const CyclicSubgraph& tangle, const KindOfCycle& kind, const OrdersThatCount& orders)
       : tangle_(tangle), kind_(kind), graph_(product(orders)) {}
 
   std::optional<Cycle> shortest(std::uint64_t& steps) {
     const Components components = strong_components(plain_);
     if (components.empty()) return std::nullopt;
-    WaySearch search(graph_);
+    DependencyPathSearch search(graph_);
     std::optional<Cycle> best;
     std::size_t limit = std::size_t{graph_.nodes()} + 1;
     for (std::uint32_t node = 0; node < tangle_.graph.transactions(); ++node) {
       if (steps == 0 || limit <= 2) break;
       if (components.of[node] == Components::none || !begins(node)) continue;
-      const Way way =
-          search.way(node * kind_.states, node * kind_.states + kind_.last, limit, nullptr, steps);
+      const DependencyPath way = search.shortest_path(
+          node * kind_.states, node * kind_.states + kind_.last, limit, nullptr, steps);
       if (way.empty()) continue;
       Cycle cycle = cycle_of(tangle_, way, kind_.states);
       if (!is_simple(cycle)) continue;
@@ -260,7 +266,7 @@ class KindSearch {
     });
   }
 
-  const Tangle& tangle_;
+  const CyclicSubgraph& tangle_;
   const KindOfCycle& kind_;
   DependencyGraph plain_{0, 0, {}};
   const DependencyGraph graph_;
@@ -268,7 +274,8 @@ class KindSearch {
 
 }  // namespace
 
-Cycle cycle_of(const Tangle& tangle, const Way& way, std::uint32_t copies_of_a_node) {
+Cycle cycle_of(const CyclicSubgraph& tangle, const DependencyPath& way,
+               std::uint32_t copies_of_a_node) {
   Cycle cycle;
   for (const auto& [node, by] : way) {
     const std::uint32_t original = node / copies_of_a_node;
@@ -290,10 +297,11 @@ std::string cycle_name(const Cycle& cycle) {
   bool has_predicate = false;
   for (std::size_t i = 0; i < count; ++i) {
     const Dependency kind = cycle.steps[i].next;
-    if (is_missed(kind)) ++missed;
-    if (is_missed(kind) && is_missed(cycle.steps[(i + 1) % count].next)) is_apart = false;
+    if (is_anti_dependency(kind)) ++missed;
+    if (is_anti_dependency(kind) && is_anti_dependency(cycle.steps[(i + 1) % count].next))
+      is_apart = false;
     has_predicate = has_predicate || kind == Dependency::predicate_write;
-    has_reads = has_reads || is_seen(kind);
+    has_reads = has_reads || is_read_dependency(kind);
     has_session = has_session || kind == Dependency::session;
     has_time = has_time || kind == Dependency::real_time;
   }
@@ -305,27 +313,28 @@ std::string cycle_name(const Cycle& cycle) {
   return name + (has_time ? "-realtime" : has_session ? "-process" : "");
 }
 
-bool has_cycle(const Tangle& tangle, const CycleLimits& limits) {
+bool has_cycle(const CyclicSubgraph& tangle, const ForbiddenCycles& limits) {
   return !strong_components(with_copies(tangle, limits, nullptr)).empty();
 }
 
-CycleAnswer find_cycle(const Tangle& tangle, const CycleLimits& limits,
-                       const std::vector<bool>& only_reads, std::uint64_t& steps) {
+CycleSearchResult find_cycle(const CyclicSubgraph& tangle, const ForbiddenCycles& limits,
+                             const std::vector<bool>& only_reads, std::uint64_t& steps) {
   if (tangle.graph.nodes() == 0) return {};
-  if (limits.rule == CycleRule::one_missed || limits.rule == CycleRule::causal) {
+  if (limits.rule == CycleRule::single_rw || limits.rule == CycleRule::causal) {
     return with_one_missed(tangle, limits, steps);
   }
   if (limits.rule == CycleRule::updates) return of_updates(tangle, limits, only_reads, steps);
   return {true, shortest_around(tangle, with_copies(tangle, limits, nullptr), steps)};
 }
 
-std::size_t length_of(const Way& way) {
+std::size_t length_of(const DependencyPath& way) {
   return static_cast<std::size_t>(std::count_if(
       way.begin(), way.end(), [](const auto& step) { return step.second != Dependency::relay; }));
 }
 
-Way WaySearch::way(std::uint32_t from, std::uint32_t to, std::size_t limit,
-                   const Components* within, std::uint64_t& steps) {
+DependencyPath DependencyPathSearch::shortest_path(std::uint32_t from, std::uint32_t to,
+                                                   std::size_t limit, const Components* within,
+                                                   std::uint64_t& steps) {
   ++search_;
   queue_.clear();
   queue_.push_back({from, 0});
@@ -360,11 +369,12 @@ Way WaySearch::way(std::uint32_t from, std::uint32_t to, std::size_t limit,
       }
     }
   }
-  return last == none ? Way() : way_to(from, last, by);
+  return last == none ? DependencyPath() : trace_path(from, last, by);
 }
 
-Way WaySearch::way_to(std::uint32_t from, std::uint32_t last, Dependency by) const {
-  Way way = {{last, by}};
+DependencyPath DependencyPathSearch::trace_path(std::uint32_t from, std::uint32_t last,
+                                                Dependency by) const {
+  DependencyPath way = {{last, by}};
   while (last != from) {
     by = visits_[last].by;
     last = visits_[last].before;
@@ -374,7 +384,7 @@ Way WaySearch::way_to(std::uint32_t from, std::uint32_t last, Dependency by) con
   return way;
 }
 
-std::vector<Cycle> cycles_of_each_kind(const Tangle& tangle, std::uint64_t& steps) {
+std::vector<Cycle> cycles_of_each_kind(const CyclicSubgraph& tangle, std::uint64_t& steps) {
   std::vector<Cycle> cycles;
   if (tangle.graph.nodes() == 0) return cycles;
   for (const KindOfCycle& kind : kinds_of_cycles) {
@@ -392,7 +402,8 @@ std::vector<Cycle> cycles_of_each_kind(const Tangle& tangle, std::uint64_t& step
   return cycles;
 }
 
-bool forbids(const CycleLimits& limits, const Cycle& cycle, const std::vector<bool>& only_reads) {
+bool forbids(const ForbiddenCycles& limits, const Cycle& cycle,
+             const std::vector<bool>& only_reads) {
   std::size_t missed = 0, changed = 0, written = 0, in_session = 0, readers = 0;
   bool is_apart = true, follows_reads = true, has_predicate = false, has_reads = false;
   const std::size_t count = cycle.steps.size();
@@ -401,15 +412,15 @@ bool forbids(const CycleLimits& limits, const Cycle& cycle, const std::vector<bo
     const Dependency before = cycle.steps[(i + count - 1) % count].next;
     if (kind == Dependency::session && !limits.has_sessions) return false;
     if (kind == Dependency::real_time && !limits.has_real_time) return false;
-    if (is_missed(kind)) ++missed;
+    if (is_anti_dependency(kind)) ++missed;
     if (kind == Dependency::changed) ++changed;
     if (kind == Dependency::write_write) ++written;
     if (kind == Dependency::session) ++in_session;
-    if (is_missed(kind) && is_missed(before)) is_apart = false;
-    if (is_missed(kind) && before == Dependency::write_write) follows_reads = false;
+    if (is_anti_dependency(kind) && is_anti_dependency(before)) is_apart = false;
+    if (is_anti_dependency(kind) && before == Dependency::write_write) follows_reads = false;
     if (only_reads[cycle.steps[i].transaction]) ++readers;
     has_predicate = has_predicate || kind == Dependency::predicate_write;
-    has_reads = has_reads || is_seen(kind);
+    has_reads = has_reads || is_read_dependency(kind);
   }
   switch (limits.rule) {
     case CycleRule::writes:
@@ -424,11 +435,11 @@ bool forbids(const CycleLimits& limits, const Cycle& cycle, const std::vector<bo
       return missed == 0 && written == 0;
     case CycleRule::causal:
       return missed == 0 || (missed == 1 && written == 0);
-    case CycleRule::one_missed:
+    case CycleRule::single_rw:
       return missed <= 1;
     case CycleRule::after_read:
       return is_apart && follows_reads;
-    case CycleRule::apart:
+    case CycleRule::nonadjacent_rw:
       return is_apart;
     case CycleRule::updates:
       return readers <= 1;

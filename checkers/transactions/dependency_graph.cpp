@@ -37,15 +37,15 @@ class GraphBuilder {
   GraphBuilder(const TransactionHistory& history, const GraphOptions& options)
       : history_(history),
         orders_(history, options.ranks),
-        has_all_missed_(options.has_all_missed),
+        has_all_missed_(options.has_transitive_read_edges),
         nodes_(history.size()) {
     reserve_large(edges_, history.accesses.size() * 2 + std::size_t{history.size()} * 3);
     add_chains();
     if (has_all_missed_) add_relays_of_chains();
     add_reads();
     const bool is_register = history_.kind == TransactionHistory::Kind::registers;
-    if (options.has_missed || !is_register) add_open_versions();
-    if (is_register && options.has_missed) {
+    if (options.has_anti_dependencies || !is_register) add_open_versions();
+    if (is_register && options.has_anti_dependencies) {
       add_updates(options.pairs);
     } else {
       add_pairs(options.pairs, {});
@@ -119,7 +119,7 @@ class GraphBuilder {
     }
     for (std::uint32_t i = place; i < next; ++i) add(reader, writer_of(chain[i]), missed);
     if (next < chain.size()) add(reader, relays_[read.key] + next, missed);
-    if (!orders_.open_of(read.key).empty()) at_end_.push_back({read.key, reader, missed});
+    if (!orders_.unordered_of(read.key).empty()) at_end_.push_back({read.key, reader, missed});
   }
 
   // From the last access to the first, so that it is known which keys are written after a read.
@@ -142,7 +142,7 @@ class GraphBuilder {
 
   void add_read(std::uint32_t reader, const TransactionHistory::Access& read, Dependency missed) {
     const Dependency seen = read.is_unmatched ? Dependency::predicate_read : Dependency::write_read;
-    const std::uint32_t place = orders_.place_of(read);
+    const std::uint32_t place = orders_.observed_prefix(read);
     if (place == none) {
       if (read.version >= TransactionHistory::initial) return;
       const TransactionHistory::Version& version = history_.versions[read.version];
@@ -164,10 +164,10 @@ class GraphBuilder {
       add(reader, writer_of(chain[place]), missed);
       // A register's other versions follow that one, and not each other.
       const bool is_register = history_.kind == TransactionHistory::Kind::registers;
-      if (is_register && !orders_.open_of(read.key).empty()) {
+      if (is_register && !orders_.unordered_of(read.key).empty()) {
         at_end_.push_back({read.key, reader, missed});
       }
-    } else if (!orders_.open_of(read.key).empty()) {
+    } else if (!orders_.unordered_of(read.key).empty()) {
       at_end_.push_back({read.key, reader, missed});
     }
   }
@@ -177,7 +177,7 @@ class GraphBuilder {
     std::sort(at_end_.begin(), at_end_.end());
     auto reader = at_end_.begin();
     for (std::uint32_t key = 0; key < history_.keys.size(); ++key) {
-      const auto open = orders_.open_of(key);
+      const auto open = orders_.unordered_of(key);
       if (open.empty()) continue;
       std::vector<Source> sources;
       const auto chain = orders_.chain_of(key);
@@ -289,7 +289,7 @@ class GraphBuilder {
     std::unordered_map<ProcessId, std::uint32_t> last;
     for (std::uint32_t i = 0; i < history_.size(); ++i) {
       if (!history_.is_committed[i]) continue;
-      const auto [before, is_first] = last.try_emplace(history_.lives[i].process, i);
+      const auto [before, is_first] = last.try_emplace(history_.intervals[i].process, i);
       if (!is_first) add(std::exchange(before->second, i), i, Dependency::session);
     }
   }
@@ -298,7 +298,7 @@ class GraphBuilder {
   void add_real_time() {
     std::uint32_t moment = none;
     bool is_passed = false;  // something has begun since: what ends now needs the next moment
-    for (const TransactionMoment& event : moments_of(history_)) {
+    for (const TransactionBoundary& event : transaction_boundaries(history_)) {
       if (event.transaction == none) continue;
       if (!event.is_end) {
         if (moment != none) add(moment, event.transaction, Dependency::relay);
@@ -418,7 +418,7 @@ Components strong_components(const DependencyGraph& graph) {
   return ComponentSearch(graph).search();
 }
 
-Tangle tangle_of(const DependencyGraph& whole) {
+CyclicSubgraph cyclic_subgraph_of(const DependencyGraph& whole) {
   const Components components = strong_components(whole);
   std::vector<std::uint32_t> transactions, members;
   if (!components.empty()) {

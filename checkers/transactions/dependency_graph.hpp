@@ -38,12 +38,12 @@ enum class Dependency : std::uint8_t {
 };
 
 // Returns whether the edge is a read dependency (wr): `to` read a write of `from`.
-constexpr bool is_seen(Dependency kind) {
+constexpr bool is_read_dependency(Dependency kind) {
   return kind == Dependency::write_read || kind == Dependency::predicate_read;
 }
 // Returns whether the edge is an anti-dependency (rw): `from` read a key and missed a write of
 // `to`.
-constexpr bool is_missed(Dependency kind) {
+constexpr bool is_anti_dependency(Dependency kind) {
   return kind == Dependency::read_write || kind == Dependency::changed ||
          kind == Dependency::predicate_write;
 }
@@ -87,10 +87,10 @@ struct GraphOptions {
   // Additional known constraints on the version order; sorted.
   std::span<const VersionPair> pairs = {};
   // If false, the anti-dependencies of registers are omitted, for levels that allow them.
-  bool has_missed = true;
+  bool has_anti_dependencies = true;
   // If true, a read of a list gets an edge from every version that it shows and to every later one,
   // and not only from the last and to the next.
-  bool has_all_missed = false;
+  bool has_transitive_read_edges = false;
 };
 
 // Builds the graph of a history. Throws std::length_error if it needs more than `max_nodes`.
@@ -110,10 +110,10 @@ struct Components {
 Components strong_components(const DependencyGraph& graph);
 
 // The part of a dependency graph that lies on cycles. It is small, and usually empty.
-struct Tangle {
+struct CyclicSubgraph {
   DependencyGraph graph;
   std::vector<std::uint32_t> transaction_of;  // for each transaction node, its original number
 };
-Tangle tangle_of(const DependencyGraph& whole);
+CyclicSubgraph cyclic_subgraph_of(const DependencyGraph& whole);
 
 }  // namespace faultrig

@@ -47,7 +47,7 @@ struct WriteEdge {
 class DirtyWriteSearch {
  public:
   DirtyWriteSearch(const TransactionHistory& history, std::span<const VersionPair> known,
-                   std::uint64_t& steps, const CycleLimits& limits)
+                   std::uint64_t& steps, const ForbiddenCycles& limits)
       : history_(history),
         orders_(observed_orders(history)),
         steps_(steps),
@@ -87,7 +87,7 @@ class DirtyWriteSearch {
 
   std::uint32_t writer_of(std::uint32_t version) const { return history_.versions[version].writer; }
   bool is_acknowledged(std::uint32_t writer) const {
-    return writer < history_.size() && history_.lives[writer].outcome == Outcome::ok;
+    return writer < history_.size() && history_.intervals[writer].outcome == Outcome::ok;
   }
 
   void add(const VersionPair& pair, std::uint32_t order) {
@@ -108,7 +108,7 @@ class DirtyWriteSearch {
     std::map<ProcessId, std::uint32_t> last;
     for (std::uint32_t i = 0; i < history_.size(); ++i) {
       if (!is_acknowledged(i)) continue;
-      const auto [before, is_first] = last.try_emplace(history_.lives[i].process, i);
+      const auto [before, is_first] = last.try_emplace(history_.intervals[i].process, i);
       if (is_first) continue;
       edges_[std::exchange(before->second, i)].push_back(
           {i, none, {none, none}, Dependency::session});
@@ -118,12 +118,12 @@ class DirtyWriteSearch {
   // From the latest transactions that had ended, of which there is at most one for each client.
   void add_real_time() {
     std::vector<std::uint32_t> latest;
-    for (const TransactionMoment& moment : moments_of(history_)) {
+    for (const TransactionBoundary& moment : transaction_boundaries(history_)) {
       const std::uint32_t one = moment.transaction;
       if (!is_acknowledged(one)) continue;
       if (moment.is_end) {
         std::erase_if(latest, [&](std::uint32_t other) {
-          return history_.lives[other].end < history_.lives[one].begin;
+          return history_.intervals[other].end < history_.intervals[one].begin;
         });
         latest.push_back(one);
         continue;
@@ -294,7 +294,7 @@ class OrderCollector {
   bool counts(std::uint32_t version) const {
     const TransactionHistory::Version& known = history_.versions[version];
     return !known.is_ambiguous && known.writer < history_.size() &&
-           history_.lives[known.writer].outcome == Outcome::ok;
+           history_.intervals[known.writer].outcome == Outcome::ok;
   }
 
   void add(std::uint32_t key, const Versions& shown) {
@@ -369,7 +369,7 @@ void examine_list(const TransactionHistory& history, std::uint32_t key, const Re
 }  // namespace
 
 DirtyWrites find_dirty_writes(const TransactionHistory& history, std::span<const VersionPair> known,
-                              std::uint64_t& steps, const CycleLimits& orders) {
+                              std::uint64_t& steps, const ForbiddenCycles& orders) {
   return DirtyWriteSearch(history, known, steps, orders).find();
 }
 
@@ -379,7 +379,7 @@ std::vector<ObservedOrder> observed_orders(const TransactionHistory& history) {
 
 ListsOfKeys contradictory_lists(const TransactionHistory& history) {
   ListsOfKeys lists;
-  if (has_all_orders(history)) return lists;
+  if (list_reads_agree(history)) return lists;
   std::unordered_map<std::uint32_t, std::unordered_map<Value, std::uint32_t>> number_of;
   for (std::uint32_t version = 0; version < history.versions.size(); ++version) {
     const TransactionHistory::Version& known = history.versions[version];
@@ -388,12 +388,12 @@ ListsOfKeys contradictory_lists(const TransactionHistory& history) {
   for (std::uint32_t i = 0; i < history.size(); ++i) {
     const auto accesses = history.accesses_of(i);
     const Value& answer = history.operations[i].output;
-    if (history.lives[i].outcome != Outcome::ok || !answer.is_list()) continue;
+    if (history.intervals[i].outcome != Outcome::ok || !answer.is_list()) continue;
     if (answer.as_list().size() != accesses.size()) continue;  // it was complained of
     for (std::size_t at = 0; at < accesses.size(); ++at) {
       const std::uint32_t key = accesses[at].key;
       if (accesses[at].is_write || history.has_order(key)) continue;
-      const auto told = access_text_from(answer.as_list()[at]);
+      const auto told = parse_access(answer.as_list()[at]);
       if (!told || !told->value->is_list()) continue;
       ReadList& list = lists[key].emplace_back();
       list.reader = i;

@@ -33,7 +33,7 @@ struct DirtyWrites {
 // orders, deducted from the budget `steps`.
 DirtyWrites find_dirty_writes(const TransactionHistory& history, std::span<const VersionPair> known,
                               std::uint64_t& steps,
-                              const CycleLimits& orders = {CycleRule::writes, false, false});
+                              const ForbiddenCycles& orders = {CycleRule::writes, false, false});
 
 // A list as one transaction read it.
 struct ReadList {

@@ -22,7 +22,7 @@ EventReach::EventReach(const EventGraph& events, std::span<const Source> sources
   if (has_bits_) {
     set_bits(events);
   } else {
-    count_past(events);
+    compute_vector_clocks(events);
   }
 }
 
@@ -30,23 +30,23 @@ std::vector<std::uint32_t> EventReach::sorted(const EventGraph& events) {
   std::vector<std::uint32_t> order, missing(events.size());
   order.reserve(events.size());
   for (std::uint32_t event = 0; event < events.size(); ++event) {
-    missing[event] = static_cast<std::uint32_t>(events.before(event).size());
+    missing[event] = static_cast<std::uint32_t>(events.predecessors(event).size());
     if (missing[event] == 0) order.push_back(event);
   }
   for (std::size_t next = 0; next < order.size(); ++next) {
-    for (const std::uint32_t after : events.after(order[next])) {
+    for (const std::uint32_t after : events.successors(order[next])) {
       if (--missing[after] == 0) order.push_back(after);
     }
   }
   return order;
 }
 
-void EventReach::count_past(const EventGraph& events) {
+void EventReach::compute_vector_clocks(const EventGraph& events) {
   place_.assign(events.size(), 0);
   past_.assign(events.size() * stride_, 0);
   for (const std::uint32_t event : order_) {
     std::uint32_t* const past = past_.data() + event * stride_;
-    for (const std::uint32_t other : events.before(event)) {
+    for (const std::uint32_t other : events.predecessors(event)) {
       const std::uint32_t* const known = past_.data() + other * stride_;
       for (std::size_t lane = 0; lane < stride_; ++lane) {
         past[lane] = std::max(past[lane], known[lane]);
@@ -61,7 +61,7 @@ void EventReach::set_bits(const EventGraph& events) {
   bits_.assign(events.size() * stride_, 0);
   for (const std::uint32_t event : order_) {
     std::uint64_t* const past = bits_.data() + event * stride_;
-    for (const std::uint32_t other : events.before(event)) {
+    for (const std::uint32_t other : events.predecessors(event)) {
       const std::uint64_t* const known = bits_.data() + other * stride_;
       for (std::size_t i = 0; i < stride_; ++i) past[i] |= known[i];
     }

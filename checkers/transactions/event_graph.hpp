@@ -19,7 +19,7 @@ namespace faultrig {
 // dependencies.
 class EventGraph {
  public:
-  EventGraph(const DependencyGraph& graph, const CycleLimits& limits)
+  EventGraph(const DependencyGraph& graph, const ForbiddenCycles& limits)
       : splits_(splits(limits.rule)), is_prefix_(limits.rule == CycleRule::after_read) {
     std::vector<std::pair<std::uint32_t, std::uint32_t>> edges;
     edges.reserve(graph.edges() + (splits_ ? graph.transactions() : 0));
@@ -30,13 +30,14 @@ class EventGraph {
         if (kind == Dependency::session && !limits.has_sessions) continue;
         if (kind == Dependency::real_time && !limits.has_real_time) continue;
         if (limits.rule == CycleRule::items && kind == Dependency::predicate_write) continue;
-        if (limits.rule == CycleRule::changes && is_missed(kind) && kind != Dependency::changed) {
+        if (limits.rule == CycleRule::changes && is_anti_dependency(kind) &&
+            kind != Dependency::changed) {
           continue;
         }
-        const bool is_written_over = is_missed(kind) || kind == Dependency::write_write;
+        const bool is_written_over = is_anti_dependency(kind) || kind == Dependency::write_write;
         if (limits.rule == CycleRule::causes && is_written_over) continue;
         if (splits_ && kind == Dependency::relay) edges.emplace_back(node * 2, edge.to * 2);
-        edges.emplace_back(is_missed(kind) ? snapshot_of(node) : commit_of(node),
+        edges.emplace_back(is_anti_dependency(kind) ? snapshot_of(node) : commit_of(node),
                            reaches_commit(kind) ? commit_of(edge.to) : snapshot_of(edge.to));
       }
     }
@@ -61,21 +62,21 @@ class EventGraph {
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(after_begin_.size()) - 1; }
   // These return the direct successors and predecessors of an event.
-  std::span<const std::uint32_t> after(std::uint32_t event) const {
+  std::span<const std::uint32_t> successors(std::uint32_t event) const {
     return {after_.data() + after_begin_[event], after_begin_[event + 1] - after_begin_[event]};
   }
-  std::span<const std::uint32_t> before(std::uint32_t event) const {
+  std::span<const std::uint32_t> predecessors(std::uint32_t event) const {
     return {before_.data() + before_begin_[event], before_begin_[event + 1] - before_begin_[event]};
   }
 
  private:
   static bool splits(CycleRule rule) {
-    return rule == CycleRule::apart || rule == CycleRule::after_read;
+    return rule == CycleRule::nonadjacent_rw || rule == CycleRule::after_read;
   }
   // Returns whether such an edge leads to its target's commit and not to its snapshot. A relay has
   // both events, and forwards to either.
   bool reaches_commit(Dependency kind) const {
-    return is_missed(kind) || kind == Dependency::relay ||
+    return is_anti_dependency(kind) || kind == Dependency::relay ||
            (is_prefix_ && kind == Dependency::write_write);
   }
 
@@ -123,7 +124,7 @@ class EventReach {
   std::span<const std::uint32_t> order() const { return order_; }
 
   // Returns whether `to` is reachable from `from`, or equal to it.
-  bool leads(std::uint32_t from, std::uint32_t to) const {
+  bool reaches(std::uint32_t from, std::uint32_t to) const {
     const std::uint32_t lane = lane_of_[from];
     if (has_bits_) return (bits_[to * stride_ + lane / 64] >> (lane % 64) & 1) != 0;
     return past_[to * stride_ + lane] >= place_[from];
@@ -132,7 +133,7 @@ class EventReach {
  private:
   static constexpr std::uint32_t no_lane = ~std::uint32_t{0};
 
-  void count_past(const EventGraph& events);
+  void compute_vector_clocks(const EventGraph& events);
   void set_bits(const EventGraph& events);
 
   bool is_ready_ = false;

@@ -46,7 +46,8 @@ class CausalScan {
     std::vector<std::uint32_t> last;  // transaction of a session
     for (std::uint32_t i = 0; i < history.size(); ++i) {
       if (!history.is_committed[i]) continue;
-      const auto [session, is_new] = number_of.try_emplace(history.lives[i].process, last.size());
+      const auto [session, is_new] =
+          number_of.try_emplace(history.intervals[i].process, last.size());
       if (is_new) last.push_back(none);
       session_of_[i] = session->second;
       before_[i] = std::exchange(last[session->second], i);
@@ -275,7 +276,7 @@ bool keeps_causality(const TransactionHistory& history, const TransactionEffects
 
 bool holds_by_quick_check(const TransactionHistory& history, IsolationLevel level,
                           std::size_t max_bytes, std::uint64_t& steps) {
-  const CycleLimits limits = limits_of(level);
+  const ForbiddenCycles limits = forbidden_cycles_of(level);
   const bool needs_order = limits.rule == CycleRule::any || limits.rule == CycleRule::items ||
                            limits.rule == CycleRule::updates || limits.rule == CycleRule::changes;
   const bool is_causal = limits.rule == CycleRule::causal;
@@ -284,8 +285,8 @@ bool holds_by_quick_check(const TransactionHistory& history, IsolationLevel leve
     return false;
   }
   PlainFindings plain;
-  find_in_reads(history, plain);
-  if (is_plainly_broken(plain, level)) return false;
+  find_read_anomalies(history, plain);
+  if (forbids_any_finding(plain, level)) return false;
   if (needs_order) {
     return serial_schedule(history, transaction_effects(history, nullptr), steps).has_value();
   }
@@ -295,13 +296,13 @@ bool holds_by_quick_check(const TransactionHistory& history, IsolationLevel leve
   // A phantom is no anomaly of the views, so only the whole graph shows it.
   if (is_causal && !history.plain_operations.empty()) return false;
   std::vector<VersionPair> pairs;
-  if (is_view(level) || is_causal) {
-    const auto seen = pairs_seen_together(history, view_of(level));
+  if (is_atomic_view_level(level) || is_causal) {
+    const auto seen = atomic_visibility_order(history, view_rule_of(level));
     if (!seen) return false;
     pairs = *seen;
   }
   if (is_causal) {
-    InferredOrder order = infer_causes(history, max_bytes, steps, limits.has_sessions);
+    InferredOrder order = infer_causal_order(history, max_bytes, steps, limits.has_sessions);
     if (order.kind != InferredOrder::Kind::open) return false;
     pairs = std::move(order.pairs);
   }

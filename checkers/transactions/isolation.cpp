@@ -13,7 +13,7 @@ struct Level {
   IsolationLevel level;
   std::string_view name;
   std::vector<IsolationLevel> contains;  // directly
-  CycleLimits limits;
+  ForbiddenCycles limits;
 };
 
 const std::vector<Level>& level_table() {
@@ -40,12 +40,12 @@ const std::vector<Level>& level_table() {
       {parallel_snapshot_isolation,
        "parallel-snapshot-isolation",
        {update_atomic, causal_cerone},
-       {CycleRule::one_missed, false, false}},
+       {CycleRule::single_rw, false, false}},
       {prefix, "prefix", {causal_cerone}, {CycleRule::after_read, false, false}},
       {snapshot_isolation,
        "snapshot-isolation",
        {parallel_snapshot_isolation, prefix},
-       {CycleRule::apart, false, false}},
+       {CycleRule::nonadjacent_rw, false, false}},
       {update_serializable,
        "update-serializable",
        {parallel_snapshot_isolation},
@@ -78,7 +78,7 @@ const std::vector<Level>& level_table() {
       {strong_session_snapshot_isolation,
        "strong-session-snapshot-isolation",
        {snapshot_isolation, causal},
-       {CycleRule::apart, true, false}},
+       {CycleRule::nonadjacent_rw, true, false}},
       {strong_session_serializable,
        "strong-session-serializable",
        {serializable, strong_session_snapshot_isolation},
@@ -94,7 +94,7 @@ const std::vector<Level>& level_table() {
       {strong_snapshot_isolation,
        "strong-snapshot-isolation",
        {strong_session_snapshot_isolation, strong_read_committed},
-       {CycleRule::apart, true, true}},
+       {CycleRule::nonadjacent_rw, true, true}},
       {strict_serializable,
        "strict-serializable",
        {strong_session_serializable, strong_snapshot_isolation},
@@ -160,6 +160,6 @@ bool implies(IsolationLevel stronger, IsolationLevel weaker) {
                      [&](IsolationLevel level) { return implies(level, weaker); });
 }
 
-CycleLimits limits_of(IsolationLevel level) { return row_of(level).limits; }
+ForbiddenCycles forbidden_cycles_of(IsolationLevel level) { return row_of(level).limits; }
 
 }  // namespace faultrig

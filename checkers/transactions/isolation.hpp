@@ -68,26 +68,26 @@ bool implies(IsolationLevel stronger, IsolationLevel weaker);
 
 // Which dependency cycles a level forbids, by their ww, wr and rw (anti-dependency) edges.
 enum class CycleRule : std::uint8_t {
-  writes,        // only ww edges (G0)
-  dependencies,  // only ww and wr edges (G1c)
-  causes,        // only wr edges, and the session or real-time edges of the level
-  changes,       // rw edges only on keys that the reader then wrote
-  own,           // no rw edge, or one by which a client missed its own write
-  causal,        // no rw edge, or one rw edge and no ww edge
-  one_missed,    // at most one rw edge (G-single)
-  after_read,    // no rw edge directly after a ww or rw edge
-  apart,         // no two adjacent rw edges (G-nonadjacent)
-  updates,       // any cycle with at most one read-only transaction
-  items,         // any cycle without a predicate anti-dependency (G2-item)
+  writes,          // only ww edges (G0)
+  dependencies,    // only ww and wr edges (G1c)
+  causes,          // only wr edges, and the session or real-time edges of the level
+  changes,         // rw edges only on keys that the reader then wrote
+  own,             // no rw edge, or one by which a client missed its own write
+  causal,          // no rw edge, or one rw edge and no ww edge
+  single_rw,       // at most one rw edge (G-single)
+  after_read,      // no rw edge directly after a ww or rw edge
+  nonadjacent_rw,  // no two adjacent rw edges (G-nonadjacent)
+  updates,         // any cycle with at most one read-only transaction
+  items,           // any cycle without a predicate anti-dependency (G2-item)
   any,
 };
 // The cycles that an isolation level forbids.
-struct CycleLimits {
+struct ForbiddenCycles {
   CycleRule rule;
   bool has_sessions;   // they may include session edges
   bool has_real_time;  // they may include real-time edges
 };
-CycleLimits limits_of(IsolationLevel level);
+ForbiddenCycles forbidden_cycles_of(IsolationLevel level);
 // Returns whether the level is a variant of monotonic atomic view: after seeing one write of a
 // transaction, a reader must see all of them.
 constexpr bool is_monotonic_view(IsolationLevel level) {
@@ -95,7 +95,7 @@ constexpr bool is_monotonic_view(IsolationLevel level) {
          level == IsolationLevel::strong_session_monotonic_atomic_view;
 }
 // Returns whether the level is a variant of monotonic atomic view or of read atomic.
-constexpr bool is_view(IsolationLevel level) {
+constexpr bool is_atomic_view_level(IsolationLevel level) {
   return is_monotonic_view(level) || level == IsolationLevel::read_atomic ||
          level == IsolationLevel::strong_session_read_atomic;
 }

@@ -118,7 +118,7 @@ class WriterSearch {
     if (open_.has_real_time) return positions;
     std::uint64_t share = budget_.steps / 4;
     budget_.steps -= share;
-    const OrderAnswer serial =
+    const OrderSearchResult serial =
         find_order(open_, {}, {CycleRule::any, true, false}, budget_.bytes / 4, share);
     budget_.steps += share;
     for (std::size_t i = 0; i < serial.order.size(); ++i) {
@@ -208,15 +208,15 @@ class WriterSearch {
 constexpr const char* no_real_time =
     "the history gives the order within each session, but no real-time order";
 
-Validity& validity_at(IsolationAnswer& answer, IsolationLevel level) {
-  return answer.of_level[static_cast<std::size_t>(level)];
+Validity& validity_at(IsolationResult& answer, IsolationLevel level) {
+  return answer.validity_by_level[static_cast<std::size_t>(level)];
 }
 
 // What was not told of real time may have been broken.
-void leave_real_time_open(IsolationAnswer& answer) {
+void leave_real_time_open(IsolationResult& answer) {
   bool is_any = false;
   for (const IsolationLevel level : isolation_levels()) {
-    if (!limits_of(level).has_real_time || answer[level] != Validity::valid) continue;
+    if (!forbidden_cycles_of(level).has_real_time || answer[level] != Validity::valid) continue;
     validity_at(answer, level) = Validity::unknown;
     is_any = true;
   }
@@ -224,7 +224,7 @@ void leave_real_time_open(IsolationAnswer& answer) {
   answer.why_unknown = no_real_time;
 }
 
-void note_search(IsolationAnswer& answer, IsolationLevel level, Validity validity) {
+void note_search(IsolationResult& answer, IsolationLevel level, Validity validity) {
   for (const IsolationLevel other : isolation_levels()) {
     const bool follows =
         validity == Validity::valid ? implies(level, other) : implies(other, level);
@@ -254,7 +254,7 @@ std::shared_ptr<GuessedReads> check_guess(const TransactionHistory& history, Che
 }
 
 // A guess proves the levels that it keeps, and refutes none.
-void keep_levels_of(const IsolationAnswer& guessed, IsolationAnswer& answer) {
+void keep_levels_of(const IsolationResult& guessed, IsolationResult& answer) {
   for (const IsolationLevel level : isolation_levels()) {
     if (guessed[level] == Validity::valid && answer[level] == Validity::unknown) {
       validity_at(answer, level) = Validity::valid;
@@ -280,13 +280,13 @@ std::string why_search_ended(const TransactionHistory& history) {
 // for the level that was asked for, and if that is broken, for the weakest one that is.
 void close_open_reads(const TransactionHistory& history, CheckBudget budget,
                       const Assumptions& assumptions, std::optional<IsolationLevel> asked,
-                      IsolationAnswer& answer) {
-  std::ranges::replace(answer.of_level, Validity::valid, Validity::unknown);
+                      IsolationResult& answer) {
+  std::ranges::replace(answer.validity_by_level, Validity::valid, Validity::unknown);
   if (!history.complaints.empty()) return;
   if (answer.guessed) keep_levels_of(answer.guessed->answer, answer);
   const auto search = [&](IsolationLevel level, std::uint64_t steps) {
     if (answer[level] != Validity::unknown) return;
-    if (limits_of(level).has_real_time && !history.has_real_time) return;
+    if (forbidden_cycles_of(level).has_real_time && !history.has_real_time) return;
     CheckBudget share{steps, budget.bytes, budget.threads};
     note_search(answer, level, search_writers(history, level, assumptions, share));
     budget.steps -= steps - share.steps;
@@ -298,16 +298,16 @@ void close_open_reads(const TransactionHistory& history, CheckBudget budget,
     std::for_each(levels.rbegin(), levels.rend(),
                   [&](IsolationLevel level) { search(level, budget.steps / 4); });
   }
-  if (asked && limits_of(*asked).has_real_time && !history.has_real_time) {
+  if (asked && forbidden_cycles_of(*asked).has_real_time && !history.has_real_time) {
     answer.why_unknown = no_real_time;
-  } else if (std::ranges::count(answer.of_level, Validity::unknown) > 0) {
+  } else if (std::ranges::count(answer.validity_by_level, Validity::unknown) > 0) {
     answer.why_unknown = why_search_ended(history);
   }
 }
 
 }  // namespace
 
-std::vector<IsolationLevel> IsolationAnswer::weakest_broken() const {
+std::vector<IsolationLevel> IsolationResult::weakest_violated() const {
   std::vector<IsolationLevel> weakest;
   for (const IsolationLevel level : isolation_levels()) {
     if ((*this)[level] != Validity::invalid) continue;
@@ -318,7 +318,7 @@ std::vector<IsolationLevel> IsolationAnswer::weakest_broken() const {
   return weakest;
 }
 
-std::vector<IsolationLevel> IsolationAnswer::strongest_kept() const {
+std::vector<IsolationLevel> IsolationResult::strongest_satisfied() const {
   std::vector<IsolationLevel> strongest;
   for (auto level = isolation_levels().rbegin(); level != isolation_levels().rend(); ++level) {
     if ((*this)[*level] != Validity::valid) continue;
@@ -335,14 +335,14 @@ Validity search_writers(const TransactionHistory& history, IsolationLevel level,
   return WriterSearch(history, level, assumptions, budget).run();
 }
 
-IsolationAnswer check_isolation(const TransactionHistory& history, const CheckBudget& budget,
+IsolationResult check_isolation(const TransactionHistory& history, const CheckBudget& budget,
                                 const Assumptions& assumptions,
                                 std::optional<IsolationLevel> asked) {
   std::shared_ptr<const GuessedReads> guessed = check_guess(history, budget, assumptions, asked);
-  IsolationAnswer answer;
+  IsolationResult answer;
   if (guessed &&
       guessed->answer[asked.value_or(IsolationLevel::strict_serializable)] == Validity::valid) {
-    answer.of_level.assign(isolation_levels().size(), Validity::unknown);
+    answer.validity_by_level.assign(isolation_levels().size(), Validity::unknown);
     answer.transactions = guessed->answer.transactions;
     answer.edges = guessed->answer.edges;
     keep_levels_of(guessed->answer, answer);

@@ -27,8 +27,8 @@ namespace faultrig {
 struct GuessedReads;
 
 // The verdict on every isolation level, with the anomalies that were found.
-struct IsolationAnswer {
-  struct Found {
+struct IsolationResult {
+  struct FoundCycle {
     IsolationLevel forbidden_from;  // the weakest level that forbids the cycle
     Cycle cycle;
     std::string name;                        // empty unless it differs from `cycle_name`
@@ -36,9 +36,9 @@ struct IsolationAnswer {
     bool is_of_level = false;  // it depends on a version order that only this level forces
   };
 
-  std::vector<Validity> of_level;  // indexed by IsolationLevel
-  std::vector<Found> cycles;       // distinct, the weakest level first
-  PlainFindings plain;             // the anomalies that need no cycle
+  std::vector<Validity> validity_by_level;  // indexed by IsolationLevel
+  std::vector<FoundCycle> cycles;           // distinct, the weakest level first
+  PlainFindings plain;                      // the anomalies that need no cycle
   // Constraints on the version order that `cycles` rely on, and that no read shows directly;
   // sorted.
   std::vector<VersionPair> pairs;
@@ -52,24 +52,24 @@ struct IsolationAnswer {
   std::shared_ptr<const GuessedReads> guessed;
 
   Validity operator[](IsolationLevel level) const {
-    return of_level[static_cast<std::size_t>(level)];
+    return validity_by_level[static_cast<std::size_t>(level)];
   }
   // Returns the violated levels that imply no other violated level.
-  std::vector<IsolationLevel> weakest_broken() const;
+  std::vector<IsolationLevel> weakest_violated() const;
   // Returns the satisfied levels that no other satisfied level implies.
-  std::vector<IsolationLevel> strongest_kept() const;
+  std::vector<IsolationLevel> strongest_satisfied() const;
 };
 
 // A history with the likeliest version for each absent row (absent_rows.hpp), and the result of
 // checking it.
 struct GuessedReads {
   TransactionHistory history;
-  IsolationAnswer answer;
+  IsolationResult answer;
 };
 
 // Checks the history against all levels. If the level `asked` holds, levels that it does not imply
 // may be left unknown.
-IsolationAnswer check_isolation(const TransactionHistory& history, const CheckBudget& budget,
+IsolationResult check_isolation(const TransactionHistory& history, const CheckBudget& budget,
                                 const Assumptions& assumptions = {},
                                 std::optional<IsolationLevel> asked = std::nullopt);
 

@@ -60,7 +60,7 @@ class EvidenceWriter {
   EvidenceWriter(const TransactionHistory& history, std::span<const VersionPair> pairs)
       : history_(history), pairs_(pairs), orders_(history, {}), witnesses_(history) {}
 
-  NotIsolated::Anomaly anomaly_of(const IsolationAnswer::Found& found) {
+  NotIsolated::Anomaly anomaly_of(const IsolationResult::FoundCycle& found) {
     NotIsolated::Anomaly anomaly;
     anomaly.name = found.name.empty() ? cycle_name(found.cycle) : found.name;
     anomaly.forbidden = to_string(found.forbidden_from);
@@ -93,7 +93,7 @@ class EvidenceWriter {
   NotIsolated::Anomaly anomaly_of(const PlainFinding& finding, std::uint64_t count) const {
     NotIsolated::Anomaly anomaly;
     anomaly.name = to_string(finding.anomaly);
-    anomaly.forbidden = to_string(forbidden_from(finding.anomaly));
+    anomaly.forbidden = to_string(weakest_forbidding_level(finding.anomaly));
     anomaly.count = count;
     std::vector<std::uint32_t> members = {finding.transaction};
     const bool has_other = finding.other < history_.size() && finding.other != finding.transaction;
@@ -181,7 +181,7 @@ class EvidenceWriter {
     if (place < chain.size()) {
       return history_.versions[chain[place]].writer == writer ? chain[place] : nothing;
     }
-    for (const std::uint32_t version : orders_.open_of(key)) {
+    for (const std::uint32_t version : orders_.unordered_of(key)) {
       if (history_.versions[version].writer == writer) return version;
     }
     return nothing;
@@ -229,7 +229,7 @@ class EvidenceWriter {
   Step read_of(std::uint32_t from, std::uint32_t to) const {
     for (const Access& access : history_.accesses_of(to)) {
       if (access.is_write || access.version >= TransactionHistory::initial) continue;
-      const std::uint32_t place = orders_.place_of(access);
+      const std::uint32_t place = orders_.observed_prefix(access);
       const auto chain = orders_.chain_of(access.key);
       const std::uint32_t version =
           place == nothing || place == 0 ? access.version : chain[place - 1];
@@ -252,7 +252,7 @@ class EvidenceWriter {
   Step missed_write(std::uint32_t from, std::uint32_t to, VersionPair& versions) const {
     for (const Access& access : history_.accesses_of(from)) {
       if (access.is_write || access.version == nothing) continue;
-      const std::uint32_t place = orders_.place_of(access);
+      const std::uint32_t place = orders_.observed_prefix(access);
       const std::uint32_t next =
           place == nothing ? update_of(access, to) : next_of(access.key, place, to);
       if (next == nothing) continue;
@@ -265,11 +265,12 @@ class EvidenceWriter {
               value_of(next)};
     }
     for (const Access& read : history_.accesses_of(from)) {
-      if (read.is_write || orders_.place_of(read) == nothing) continue;
+      if (read.is_write || orders_.observed_prefix(read) == nothing) continue;
       for (const Access& write : history_.accesses_of(to)) {
         const std::uint32_t position =
             write.is_write ? orders_.position_of(write.version) : nothing;
-        if (write.key != read.key || position == nothing || position < orders_.place_of(read)) {
+        if (write.key != read.key || position == nothing ||
+            position < orders_.observed_prefix(read)) {
           continue;
         }
         return {0,          0,  Reason::missed_it,      *history_.keys[read.key].name,
@@ -320,13 +321,13 @@ const Value* OrderWitnesses::list_that_tells(std::uint32_t reader,
                                              const VersionPair& versions) const {
   const auto accesses = history_.accesses_of(reader);
   const Value& answer = history_.operations[reader].output;
-  if (history_.lives[reader].outcome != Outcome::ok || !answer.is_list()) return nullptr;
+  if (history_.intervals[reader].outcome != Outcome::ok || !answer.is_list()) return nullptr;
   if (answer.as_list().size() != accesses.size()) return nullptr;
   for (std::size_t i = 0; i < accesses.size(); ++i) {
     if (accesses[i].is_write || accesses[i].key != history_.versions[versions.earlier].key) {
       continue;
     }
-    const auto told = access_text_from(answer.as_list()[i]);
+    const auto told = parse_access(answer.as_list()[i]);
     if (!told || !told->value->is_list()) continue;
     const Value::List& list = told->value->as_list();
     const auto earlier =
@@ -369,7 +370,8 @@ OrderWitness OrderWitnesses::reader_of_register(std::uint32_t from, const Versio
   for (std::size_t at = 0; at < queue.size(); ++at) {
     for (const DependencyGraph::Edge edge : causes_->edges_of(queue[at])) {
       const Dependency kind = edge.dependency();
-      if ((!is_seen(kind) && kind != Dependency::session) || before[edge.to] != none) continue;
+      if ((!is_read_dependency(kind) && kind != Dependency::session) || before[edge.to] != none)
+        continue;
       before[edge.to] = queue[at];
       queue.push_back(edge.to);
       if (edge.to != other && !reads(edge.to, versions.later)) continue;
@@ -386,7 +388,7 @@ OrderWitness OrderWitnesses::reader_of_register(std::uint32_t from, const Versio
   return {};
 }
 
-NotIsolated isolation_evidence(const TransactionHistory& history, const IsolationAnswer& answer,
+NotIsolated isolation_evidence(const TransactionHistory& history, const IsolationResult& answer,
                                IsolationLevel level) {
   EvidenceWriter writer(history, answer.pairs);
   NotIsolated evidence;
@@ -397,15 +399,15 @@ NotIsolated isolation_evidence(const TransactionHistory& history, const Isolatio
   });
   for (std::size_t i = 0; i < answer.plain.first.size(); ++i) {
     const PlainAnomaly anomaly = answer.plain.first[i].anomaly;
-    if (!implies(level, forbidden_from(anomaly))) continue;
+    if (!implies(level, weakest_forbidding_level(anomaly))) continue;
     if (anomaly == PlainAnomaly::forgotten_write && has_own_cycle) continue;
     evidence.anomalies.push_back(writer.anomaly_of(answer.plain.first[i], answer.plain.counts[i]));
   }
   const std::vector<bool> only_reads = transactions_that_only_read(history);
-  for (const IsolationAnswer::Found& found : answer.cycles) {
+  for (const IsolationResult::FoundCycle& found : answer.cycles) {
     const bool is_forbidden =
         implies(level, found.forbidden_from) ||
-        (!found.is_of_level && forbids(limits_of(level), found.cycle, only_reads));
+        (!found.is_of_level && forbids(forbidden_cycles_of(level), found.cycle, only_reads));
     if (is_forbidden) evidence.anomalies.push_back(writer.anomaly_of(found));
   }
   bool is_illustrated = false;
@@ -422,8 +424,8 @@ NotIsolated isolation_evidence(const TransactionHistory& history, const Isolatio
     anomaly.forbidden = to_string(broken);
     evidence.anomalies.push_back(std::move(anomaly));
   }
-  evidence.broken = names_of(answer.weakest_broken());
-  evidence.kept = names_of(answer.strongest_kept());
+  evidence.broken = names_of(answer.weakest_violated());
+  evidence.kept = names_of(answer.strongest_satisfied());
   return evidence;
 }
 

@@ -8,7 +8,7 @@
 
 namespace faultrig {
 
-NotIsolated isolation_evidence(const TransactionHistory& history, const IsolationAnswer& answer,
+NotIsolated isolation_evidence(const TransactionHistory& history, const IsolationResult& answer,
                                IsolationLevel level);
 
 }  // namespace faultrig

@@ -44,12 +44,12 @@ class IsolationChecker {
         steps_(budget.steps),
         max_bytes_(budget.bytes / 4),
         assumed_(assumed_order(history, assumptions)) {
-    answer_.of_level.assign(isolation_levels().size(), Validity::unknown);
+    answer_.validity_by_level.assign(isolation_levels().size(), Validity::unknown);
     answer_.transactions = static_cast<std::size_t>(
         std::count(history.is_committed.begin(), history.is_committed.end(), true));
   }
 
-  IsolationAnswer check(std::optional<IsolationLevel> asked) {
+  IsolationResult check(std::optional<IsolationLevel> asked) {
     if (history_.has_other_operations) {
       answer_.why_unknown = first_complaint(history_);
       return std::move(answer_);
@@ -58,29 +58,30 @@ class IsolationChecker {
                               history_.misses.empty() && assumed_.pairs.empty() &&
                               assumed_.contradictions.empty();
     if (may_be_quick && asked && holds_by_quick_check(history_, *asked, max_bytes_, steps_)) {
-      answer_.of_level[number_of(*asked)] = Validity::valid;
+      answer_.validity_by_level[number_of(*asked)] = Validity::valid;
       keep_what_is_contained();
       return std::move(answer_);
     }
     only_reads_ = transactions_that_only_read(history_);
-    find_in_reads(history_, answer_.plain);
+    find_read_anomalies(history_, answer_.plain);
     find_in_contradictions(history_, answer_.plain);
     find_in_assumptions(history_, assumed_.contradictions, answer_.plain);
     answer_.pairs = assumed_.pairs;
     const DependencyGraph graph = dependency_graph(history_, {true, true, {}, assumed_.pairs});
     answer_.edges = graph.edges();
-    const Tangle certain = tangle_of(graph);
-    find_between(history_, certain.transaction_of, answer_.plain);
+    const CyclicSubgraph certain = cyclic_subgraph_of(graph);
+    find_pairwise_anomalies(history_, certain.transaction_of, answer_.plain);
     break_by_views_of_queries(certain);
     if (asked && holds_alone(*asked, certain)) {
-      answer_.of_level[number_of(*asked)] = Validity::valid;
+      answer_.validity_by_level[number_of(*asked)] = Validity::valid;
       keep_what_is_contained();
       return std::move(answer_);
     }
     look_for_dirty_writes(certain);
     for (Cycle& cycle : cycles_of_each_kind(certain, steps_)) add_cycle(std::move(cycle));
     for (const IsolationLevel level : isolation_levels()) {
-      if (is_broken(level, certain)) answer_.of_level[number_of(level)] = Validity::invalid;
+      if (is_broken(level, certain))
+        answer_.validity_by_level[number_of(level)] = Validity::invalid;
     }
     show_what_holds(certain);
     std::ranges::stable_sort(answer_.cycles, {}, [](const auto& found) {
@@ -90,13 +91,14 @@ class IsolationChecker {
   }
 
   Validity decide(IsolationLevel level) {
-    const CycleLimits limits = limits_of(level);
+    const ForbiddenCycles limits = forbidden_cycles_of(level);
     if (std::ranges::count(levels_of_orders, level) == 0) return check(level)[level];
-    find_in_reads(history_, answer_.plain);
+    find_read_anomalies(history_, answer_.plain);
     find_in_assumptions(history_, assumed_.contradictions, answer_.plain);
-    const Tangle certain = tangle_of(dependency_graph(history_, {true, true, {}, assumed_.pairs}));
-    find_between(history_, certain.transaction_of, answer_.plain);
-    if (is_plainly_broken(answer_.plain, level) || has_cycle(certain, limits)) {
+    const CyclicSubgraph certain =
+        cyclic_subgraph_of(dependency_graph(history_, {true, true, {}, assumed_.pairs}));
+    find_pairwise_anomalies(history_, certain.transaction_of, answer_.plain);
+    if (forbids_any_finding(answer_.plain, level) || has_cycle(certain, limits)) {
       return Validity::invalid;
     }
     if (level == IsolationLevel::repeatable_read) {
@@ -104,10 +106,11 @@ class IsolationChecker {
       break_by_views_of_queries(certain);
       if (answer_[level] == Validity::invalid) return Validity::invalid;
     }
-    const OrderAnswer found = find_order(history_, assumed_.pairs, limits, max_bytes_, steps_);
-    if (found.kind == OrderAnswer::Kind::impossible) return Validity::invalid;
-    const bool holds =
-        found.kind == OrderAnswer::Kind::found && !has_cycle(tangle_with(found.order), limits);
+    const OrderSearchResult found =
+        find_order(history_, assumed_.pairs, limits, max_bytes_, steps_);
+    if (found.kind == OrderSearchResult::Kind::impossible) return Validity::invalid;
+    const bool holds = found.kind == OrderSearchResult::Kind::found &&
+                       !has_cycle(tangle_with(found.order), limits);
     return holds ? Validity::valid : Validity::unknown;
   }
 
@@ -117,25 +120,25 @@ class IsolationChecker {
   bool has_queries() const { return !is_list_ && !history_.plain_operations.empty(); }
 
   // Repeatable read implies the views, but its own search ignores the rows that a query missed.
-  void break_by_views_of_queries(const Tangle& certain) {
+  void break_by_views_of_queries(const CyclicSubgraph& certain) {
     if (!has_queries()) return;
     for (const IsolationLevel level :
          {IsolationLevel::monotonic_atomic_view, IsolationLevel::read_atomic}) {
-      if (answer_[level] == Validity::invalid || is_plainly_broken(answer_.plain, level)) return;
-      if (has_cycle(certain, limits_of(level))) return;
+      if (answer_[level] == Validity::invalid || forbids_any_finding(answer_.plain, level)) return;
+      if (has_cycle(certain, forbidden_cycles_of(level))) return;
       break_by_view(level);
     }
   }
 
   // The levels that allow dirty reads are checked by these alone.
-  void look_for_dirty_writes(const Tangle& certain) {
+  void look_for_dirty_writes(const CyclicSubgraph& certain) {
     bool is_weaker_broken = false;
     for (const IsolationLevel level : isolation_levels()) {
-      const CycleLimits limits = limits_of(level);
+      const ForbiddenCycles limits = forbidden_cycles_of(level);
       if (limits.rule != CycleRule::writes) continue;
       Validity& validity = of_writes_[level];
       validity = is_weaker_broken ? Validity::invalid : Validity::valid;
-      if (is_weaker_broken || (has_all_orders(history_) && !has_cycle(certain, limits))) continue;
+      if (is_weaker_broken || (list_reads_agree(history_) && !has_cycle(certain, limits))) continue;
       // Hardly anybody asks for that level, and everybody waits: half a second at most.
       constexpr std::uint64_t limit = 500'000;
       std::uint64_t share = std::min(steps_ / 10, limit);
@@ -152,7 +155,7 @@ class IsolationChecker {
 
   void add_cycle(Cycle cycle) {
     for (const IsolationLevel level : isolation_levels()) {
-      if (!forbids(limits_of(level), cycle, only_reads_)) continue;
+      if (!forbids(forbidden_cycles_of(level), cycle, only_reads_)) continue;
       if (of_writes_.contains(level)) {
         // Some of these need not have taken effect, unless such a cycle is known.
         if (of_writes_[level] == Validity::invalid) return;
@@ -166,75 +169,80 @@ class IsolationChecker {
   bool is_explained(IsolationLevel level) const {
     return std::any_of(answer_.cycles.begin(), answer_.cycles.end(), [&](const auto& found) {
       return implies(level, found.forbidden_from) ||
-             (found.name.empty() && forbids(limits_of(level), found.cycle, only_reads_));
+             (found.name.empty() && forbids(forbidden_cycles_of(level), found.cycle, only_reads_));
     });
   }
 
   // A cycle is looked for unless one is known that the level forbids.
-  bool is_broken(IsolationLevel level, const Tangle& tangle) {
-    const bool is_plain = is_plainly_broken(answer_.plain, level);
+  bool is_broken(IsolationLevel level, const CyclicSubgraph& tangle) {
+    const bool is_plain = forbids_any_finding(answer_.plain, level);
     if (of_writes_.contains(level)) return is_plain || of_writes_[level] == Validity::invalid;
     if (is_explained(level)) return true;
-    const bool is_causal = is_list_ && limits_of(level).rule == CycleRule::causal;
-    CycleAnswer found = is_causal && tangle.graph.nodes() > 0
-                            ? find_missed_cause(limits_of(level))
-                            : find_cycle(tangle, limits_of(level), only_reads_, steps_);
+    const bool is_causal = is_list_ && forbidden_cycles_of(level).rule == CycleRule::causal;
+    CycleSearchResult found =
+        is_causal && tangle.graph.nodes() > 0
+            ? find_missed_cause(forbidden_cycles_of(level))
+            : find_cycle(tangle, forbidden_cycles_of(level), only_reads_, steps_);
     if (is_causal && !found.is_decided) undecided_.insert(level);
     if (found.cycle) answer_.cycles.push_back({level, std::move(*found.cycle), {}, {}});
     return is_plain || found.cycle.has_value();
   }
 
   // In lists a read may miss a version that caused it, and the one before that which did not.
-  CycleAnswer find_missed_cause(const CycleLimits& limits) {
+  CycleSearchResult find_missed_cause(const ForbiddenCycles& limits) {
     const GraphOptions options{limits.has_sessions, false, {}, {}, true, true};
-    return find_cycle(tangle_of(dependency_graph(history_, options)), limits, only_reads_, steps_);
+    return find_cycle(cyclic_subgraph_of(dependency_graph(history_, options)), limits, only_reads_,
+                      steps_);
   }
 
   // Whether reads tell all that matters. Any order that has no cycle with what is certain can be
   // taken for open appends too.
-  bool is_certain(const Tangle& certain) const {
+  bool is_certain(const CyclicSubgraph& certain) const {
     return is_list_ && (certain.graph.nodes() == 0 || !leaves_order_open(history_));
   }
 
   // Shown without a look at the other levels; false where it takes that.
-  bool holds_alone(IsolationLevel level, const Tangle& certain) {
-    const CycleLimits limits = limits_of(level);
-    if (!history_.complaints.empty() || is_plainly_broken(answer_.plain, level)) return false;
+  bool holds_alone(IsolationLevel level, const CyclicSubgraph& certain) {
+    const ForbiddenCycles limits = forbidden_cycles_of(level);
+    if (!history_.complaints.empty() || forbids_any_finding(answer_.plain, level)) return false;
     if (answer_[level] == Validity::invalid) return false;
     if (!EventGraph::decides(limits.rule) || has_cycle(certain, limits)) return false;
     if (is_certain(certain)) return true;
     // More is known at a stronger level, so that an order is found sooner.
     for (const IsolationLevel stronger : levels_of_orders) {
-      const CycleLimits stricter = limits_of(stronger);
-      if (!implies(stronger, level) || is_plainly_broken(answer_.plain, stronger)) continue;
+      const ForbiddenCycles stricter = forbidden_cycles_of(stronger);
+      if (!implies(stronger, level) || forbids_any_finding(answer_.plain, stronger)) continue;
       if (answer_[stronger] == Validity::invalid || has_cycle(certain, stricter)) continue;
-      const OrderAnswer found = find_order(history_, assumed_.pairs, stricter, max_bytes_, steps_);
-      if (found.kind == OrderAnswer::Kind::found) {
+      const OrderSearchResult found =
+          find_order(history_, assumed_.pairs, stricter, max_bytes_, steps_);
+      if (found.kind == OrderSearchResult::Kind::found) {
         return !has_cycle(tangle_with(found.order), limits);
       }
     }
     return false;
   }
 
-  void show_what_holds(const Tangle& certain) {
+  void show_what_holds(const CyclicSubgraph& certain) {
     if (!history_.complaints.empty()) {
       answer_.why_unknown = first_complaint(history_);
       return;
     }
     for (const auto& [level, validity] : of_writes_) {
-      if (answer_[level] == Validity::unknown) answer_.of_level[number_of(level)] = validity;
+      if (answer_[level] == Validity::unknown)
+        answer_.validity_by_level[number_of(level)] = validity;
     }
     if (is_certain(certain)) {
       keep_where_no_cycle(certain);
     } else {
       look_for_orders();
       keep_what_is_seen();
-      keep_where_no_cycle(tangle_with(order_of_ends(history_)));
+      keep_where_no_cycle(tangle_with(transactions_by_completion(history_)));
       keep_what_is_contained();
     }
     if (answer_[IsolationLevel::update_atomic] == Validity::unknown) decide_update_atomic();
-    const bool is_decided = std::find(answer_.of_level.begin(), answer_.of_level.end(),
-                                      Validity::unknown) == answer_.of_level.end();
+    const bool is_decided =
+        std::find(answer_.validity_by_level.begin(), answer_.validity_by_level.end(),
+                  Validity::unknown) == answer_.validity_by_level.end();
     if (is_decided) return;
     answer_.why_unknown =
         open_ > 0
@@ -253,23 +261,23 @@ class IsolationChecker {
   // read atomic demands does not depend on the order.
   void decide_update_atomic() {
     constexpr IsolationLevel level = IsolationLevel::update_atomic;
-    Validity& validity = answer_.of_level[number_of(level)];
+    Validity& validity = answer_.validity_by_level[number_of(level)];
     validity =
         worst(answer_[IsolationLevel::read_atomic], answer_[IsolationLevel::cursor_stability]);
     if (is_list_ || validity != Validity::valid) return;
-    const auto seen = pairs_seen_together(history_, view_of(level));
+    const auto seen = atomic_visibility_order(history_, view_rule_of(level));
     if (!seen || seen->empty()) return;
-    const OrderAnswer found =
-        find_order(history_, with_assumed(*seen), limits_of(level), max_bytes_, steps_);
-    if (found.kind == OrderAnswer::Kind::out_of_budget) validity = Validity::unknown;
-    if (found.kind != OrderAnswer::Kind::impossible) return;
+    const OrderSearchResult found =
+        find_order(history_, with_assumed(*seen), forbidden_cycles_of(level), max_bytes_, steps_);
+    if (found.kind == OrderSearchResult::Kind::out_of_budget) validity = Validity::unknown;
+    if (found.kind != OrderSearchResult::Kind::impossible) return;
     break_level(level);
     if (!break_by_pairs(level, found.pairs, "")) answer_.without_order.push_back(level);
   }
 
-  Tangle tangle_with(const std::vector<std::uint32_t>& order) const {
+  CyclicSubgraph tangle_with(const std::vector<std::uint32_t>& order) const {
     const std::vector<std::uint32_t> ranks = ranks_of(history_, order);
-    return tangle_of(dependency_graph(history_, {true, true, ranks, assumed_.pairs}));
+    return cyclic_subgraph_of(dependency_graph(history_, {true, true, ranks, assumed_.pairs}));
   }
 
   void look_for_orders() {
@@ -278,12 +286,13 @@ class IsolationChecker {
       if (answer_[level] != Validity::unknown) continue;
       std::uint64_t share = steps_ / 5;
       steps_ -= share;
-      OrderAnswer found = find_order(history_, assumed_.pairs, limits_of(level), max_bytes_, share);
+      OrderSearchResult found =
+          find_order(history_, assumed_.pairs, forbidden_cycles_of(level), max_bytes_, share);
       steps_ += share;
-      if (found.kind == OrderAnswer::Kind::found) {
+      if (found.kind == OrderSearchResult::Kind::found) {
         keep_where_no_cycle(tangle_with(found.order));
         keep_what_is_contained();
-      } else if (found.kind == OrderAnswer::Kind::impossible) {
+      } else if (found.kind == OrderSearchResult::Kind::impossible) {
         break_level(level);
         std::erase_if(impossible, [&](const auto& other) { return implies(other.first, level); });
         impossible.emplace_back(level, std::move(found.pairs));
@@ -298,17 +307,17 @@ class IsolationChecker {
 
   void break_level(IsolationLevel level) {
     for (const IsolationLevel other : isolation_levels()) {
-      if (implies(other, level)) answer_.of_level[number_of(other)] = Validity::invalid;
+      if (implies(other, level)) answer_.validity_by_level[number_of(other)] = Validity::invalid;
     }
   }
 
   // False when no cycle shows it.
   bool break_by_pairs(IsolationLevel level, const std::vector<VersionPair>& pairs,
                       std::string name) {
-    const CycleLimits limits = limits_of(level);
-    const Tangle tangle = tangle_of(
+    const ForbiddenCycles limits = forbidden_cycles_of(level);
+    const CyclicSubgraph tangle = cyclic_subgraph_of(
         dependency_graph(history_, {limits.has_sessions, limits.has_real_time, {}, pairs}));
-    CycleAnswer found = find_cycle(tangle, limits, only_reads_, steps_);
+    CycleSearchResult found = find_cycle(tangle, limits, only_reads_, steps_);
     if (!found.cycle) return false;
     break_level(level);
     const bool is_known = std::ranges::any_of(answer_.cycles, [&](const auto& known) {
@@ -326,9 +335,9 @@ class IsolationChecker {
   // Levels that depend on who saw whom, and not on a choice: what does not break them keeps them.
   void keep_what_is_seen() {
     for (const IsolationLevel level : isolation_levels()) {
-      const CycleRule rule = limits_of(level).rule;
+      const CycleRule rule = forbidden_cycles_of(level).rule;
       if (answer_[level] != Validity::unknown || undecided_.contains(level)) continue;
-      if (is_view(level) && !is_list_) {
+      if (is_atomic_view_level(level) && !is_list_) {
         break_by_view(level);
       } else if (rule == CycleRule::causal && !is_list_) {
         if (!break_by_causes(level)) continue;
@@ -336,7 +345,8 @@ class IsolationChecker {
                  rule != CycleRule::causal) {
         continue;
       }
-      if (answer_[level] == Validity::unknown) answer_.of_level[number_of(level)] = Validity::valid;
+      if (answer_[level] == Validity::unknown)
+        answer_.validity_by_level[number_of(level)] = Validity::valid;
     }
   }
 
@@ -354,14 +364,14 @@ class IsolationChecker {
                                                ? PlainAnomaly::vanished
                                                : PlainAnomaly::fractured_read));
     // What misses the first version of a key has been found in the reads.
-    const auto pairs = pairs_seen_together(history_, view_of(level));
+    const auto pairs = atomic_visibility_order(history_, view_rule_of(level));
     if (pairs) break_by_pairs(level, with_assumed(*pairs), name);
   }
 
   // False when the budget does not allow to say.
   bool break_by_causes(IsolationLevel level) {
     const InferredOrder order =
-        infer_causes(history_, max_bytes_, steps_, limits_of(level).has_sessions);
+        infer_causal_order(history_, max_bytes_, steps_, forbidden_cycles_of(level).has_sessions);
     if (order.kind == InferredOrder::Kind::too_much) return false;
     if (break_by_pairs(level, with_assumed(order.pairs), "")) return true;
     // Two queries of a transaction read different versions of a key, and no order is known of them.
@@ -376,21 +386,23 @@ class IsolationChecker {
     for (const IsolationLevel kept : isolation_levels()) {
       if (answer_[kept] != Validity::valid) continue;
       for (const IsolationLevel level : isolation_levels()) {
-        if (implies(kept, level)) answer_.of_level[number_of(level)] = Validity::valid;
+        if (implies(kept, level)) answer_.validity_by_level[number_of(level)] = Validity::valid;
       }
     }
   }
 
-  void keep_where_no_cycle(const Tangle& tangle) {
+  void keep_where_no_cycle(const CyclicSubgraph& tangle) {
     for (const IsolationLevel level : isolation_levels()) {
       if (answer_[level] != Validity::unknown || undecided_.contains(level)) continue;
       // What was missed of causes has been looked for, what was seen in part, and dirty writes.
-      const CycleRule rule = limits_of(level).rule;
-      const bool needs_pairs =
-          rule == CycleRule::causal || is_view(level) || level == IsolationLevel::update_atomic;
+      const CycleRule rule = forbidden_cycles_of(level).rule;
+      const bool needs_pairs = rule == CycleRule::causal || is_atomic_view_level(level) ||
+                               level == IsolationLevel::update_atomic;
       if ((needs_pairs && !is_list_) || rule == CycleRule::writes) continue;
-      const CycleAnswer found = find_cycle(tangle, limits_of(level), only_reads_, steps_);
-      if (found.is_decided && !found.cycle) answer_.of_level[number_of(level)] = Validity::valid;
+      const CycleSearchResult found =
+          find_cycle(tangle, forbidden_cycles_of(level), only_reads_, steps_);
+      if (found.is_decided && !found.cycle)
+        answer_.validity_by_level[number_of(level)] = Validity::valid;
     }
   }
 
@@ -403,12 +415,12 @@ class IsolationChecker {
   std::map<IsolationLevel, Validity> of_writes_;  // by the search for dirty writes
   std::set<IsolationLevel> undecided_;  // causal levels of lists whose search ran out of budget
   std::size_t open_ = 0;                // pairs of versions that a search left without an order
-  IsolationAnswer answer_;
+  IsolationResult answer_;
 };
 
 }  // namespace
 
-IsolationAnswer check_known_reads(const TransactionHistory& history, const CheckBudget& budget,
+IsolationResult check_known_reads(const TransactionHistory& history, const CheckBudget& budget,
                                   const Assumptions& assumptions,
                                   std::optional<IsolationLevel> asked) {
   return IsolationChecker(history, budget, assumptions).check(asked);
@@ -432,11 +444,11 @@ std::vector<bool> transactions_that_only_read(const TransactionHistory& history)
   return only_reads;
 }
 
-std::vector<std::uint32_t> order_of_ends(const TransactionHistory& history) {
+std::vector<std::uint32_t> transactions_by_completion(const TransactionHistory& history) {
   std::vector<std::uint32_t> transactions(history.size());
   std::iota(transactions.begin(), transactions.end(), 0U);
   std::stable_sort(transactions.begin(), transactions.end(), [&](std::uint32_t a, std::uint32_t b) {
-    return history.lives[a].end < history.lives[b].end;
+    return history.intervals[a].end < history.intervals[b].end;
   });
   return transactions;
 }
@@ -444,7 +456,7 @@ std::vector<std::uint32_t> order_of_ends(const TransactionHistory& history) {
 bool leaves_order_open(const TransactionHistory& history) {
   const VersionOrders orders(history, {});
   for (std::uint32_t key = 0; key < history.keys.size(); ++key) {
-    const auto open = orders.open_of(key);
+    const auto open = orders.unordered_of(key);
     for (const std::uint32_t version : open) {
       if (history.versions[version].writer != history.versions[open.front()].writer) return true;
     }
@@ -452,7 +464,7 @@ bool leaves_order_open(const TransactionHistory& history) {
   return false;
 }
 
-bool has_all_orders(const TransactionHistory& history) {
+bool list_reads_agree(const TransactionHistory& history) {
   return std::ranges::all_of(history.keys, [](const TransactionHistory::Key& key) {
     return key.other_reader == TransactionHistory::none;
   });
@@ -463,7 +475,7 @@ std::string first_complaint(const TransactionHistory& history) {
   const std::uint64_t more = history.complaints.size() + history.more_complaints - 1;
   return fmt::format("the transaction of process {} ({}) cannot be checked: {}{}",
                      process_name(history.operations[first.transaction]),
-                     invocation_place(history.operations[first.transaction]), first.words,
+                     invocation_place(history.operations[first.transaction]), first.message,
                      more > 0 ? fmt::format("; and {} more like it", more) : "");
 }
 

@@ -14,7 +14,7 @@
 namespace faultrig {
 
 // Like `check_isolation`, but ignores the reads whose version is still open.
-IsolationAnswer check_known_reads(const TransactionHistory& history, const CheckBudget& budget,
+IsolationResult check_known_reads(const TransactionHistory& history, const CheckBudget& budget,
                                   const Assumptions& assumptions,
                                   std::optional<IsolationLevel> asked);
 
@@ -25,9 +25,9 @@ Validity decide_level(const TransactionHistory& history, IsolationLevel level,
 // Returns for each transaction whether it is read-only.
 std::vector<bool> transactions_that_only_read(const TransactionHistory& history);
 // Returns all transactions in order of completion.
-std::vector<std::uint32_t> order_of_ends(const TransactionHistory& history);
+std::vector<std::uint32_t> transactions_by_completion(const TransactionHistory& history);
 // Returns whether the reads of every list agree on its order.
-bool has_all_orders(const TransactionHistory& history);
+bool list_reads_agree(const TransactionHistory& history);
 // Returns whether some key has two writers whose order no read reveals.
 bool leaves_order_open(const TransactionHistory& history);
 

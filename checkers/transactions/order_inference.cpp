@@ -19,7 +19,7 @@ std::vector<std::vector<std::uint32_t>> open_versions(const TransactionHistory& 
   std::vector<std::vector<std::uint32_t>> open;
   for (std::uint32_t key = 0; key < history.keys.size(); ++key) {
     std::vector<std::uint32_t> versions;
-    for (const std::uint32_t version : orders.open_of(key)) {
+    for (const std::uint32_t version : orders.unordered_of(key)) {
       if (history.versions[version].is_last) versions.push_back(version);
     }
     if (versions.size() >= minimum) open.push_back(std::move(versions));
@@ -112,11 +112,11 @@ class PairInference {
     std::unordered_map<ProcessId, std::uint32_t> lane_of, left;
     lanes_.assign(history_.size(), 0);
     for (std::uint32_t i = 0; i < history_.size(); ++i) {
-      if (history_.is_committed[i]) ++left[history_.lives[i].process];
+      if (history_.is_committed[i]) ++left[history_.intervals[i].process];
     }
     for (std::uint32_t i = 0; i < history_.size(); ++i) {
       if (!history_.is_committed[i]) continue;
-      const TransactionHistory::Life& life = history_.lives[i];
+      const TransactionHistory::Interval& life = history_.intervals[i];
       const auto [lane, is_new] = lane_of.try_emplace(life.process, 0);
       if (is_new) {
         const auto free = std::find_if(free_from.begin(), free_from.end(), [&](std::int64_t from) {
@@ -148,12 +148,12 @@ class PairInference {
   bool must_precede(std::uint32_t earlier, std::uint32_t later, const EventGraph& events,
                     const EventReach& reach) const {
     const std::uint32_t first = writer_of(earlier), second = writer_of(later);
-    if (!limits_.is_one_round && reach.leads(events.write_of(first), events.commit_of(second))) {
+    if (!limits_.is_one_round && reach.reaches(events.write_of(first), events.commit_of(second))) {
       return true;
     }
     const auto readers = readers_.of(later);
     return std::any_of(readers.begin(), readers.end(), [&](std::uint32_t reader) {
-      return reader != first && reach.leads(events.commit_of(first), events.snapshot_of(reader));
+      return reader != first && reach.reaches(events.commit_of(first), events.snapshot_of(reader));
     });
   }
 
@@ -166,7 +166,7 @@ class PairInference {
         return std::any_of(versions.begin(), versions.end(), [&](std::uint32_t version) {
           const std::uint32_t writer = writer_of(version);
           return writer != reader &&
-                 reach.leads(events.commit_of(writer), events.snapshot_of(reader));
+                 reach.reaches(events.commit_of(writer), events.snapshot_of(reader));
         });
       });
     });
@@ -260,7 +260,7 @@ class ViewScan {
   std::vector<std::uint32_t> in_order_of_sessions() const {
     std::vector<std::uint32_t> order(history_.size());
     std::iota(order.begin(), order.end(), 0U);
-    const auto process_of = [&](std::uint32_t i) { return history_.lives[i].process; };
+    const auto process_of = [&](std::uint32_t i) { return history_.intervals[i].process; };
     if (rule_.has_sessions && !std::ranges::is_sorted(order, {}, process_of)) {
       std::ranges::stable_sort(order, {}, process_of);
     }
@@ -317,7 +317,7 @@ class ViewScan {
 
   // The client's last earlier write to each key is enough: its order counts anyhow.
   void look_at_session(std::uint32_t transaction) {
-    const ProcessId process = history_.lives[transaction].process;
+    const ProcessId process = history_.intervals[transaction].process;
     for (const OuterRead& read : reads_) {
       const OwnWrite& own = own_writes_[read.key];
       if (own.process == process && own.version != TransactionHistory::none) {
@@ -356,15 +356,15 @@ InferredOrder infer_order(const TransactionHistory& history, const VersionReader
   return PairInference(history, readers, limits, steps).infer(known);
 }
 
-InferredOrder infer_causes(const TransactionHistory& history, std::size_t max_bytes,
-                           std::uint64_t& steps, bool has_sessions) {
+InferredOrder infer_causal_order(const TransactionHistory& history, std::size_t max_bytes,
+                                 std::uint64_t& steps, bool has_sessions) {
   const VersionReaders readers(history, transaction_effects(history, nullptr));
-  const CycleLimits limits{CycleRule::causes, has_sessions, false};
+  const ForbiddenCycles limits{CycleRule::causes, has_sessions, false};
   return infer_order(history, readers, {}, {limits, true, max_bytes}, steps);
 }
 
-std::optional<std::vector<VersionPair>> pairs_seen_together(const TransactionHistory& history,
-                                                            const ViewRule& rule) {
+std::optional<std::vector<VersionPair>> atomic_visibility_order(const TransactionHistory& history,
+                                                                const ViewRule& rule) {
   return ViewScan(history, rule).scan();
 }
 

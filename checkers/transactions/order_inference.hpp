@@ -31,7 +31,7 @@ struct InferredOrder {
 };
 
 struct InferenceLimits {
-  CycleLimits level;
+  ForbiddenCycles level;
   // Only read dependencies count, so one round is enough. This is for causal consistency.
   bool is_one_round = false;
   std::size_t max_bytes;
@@ -43,8 +43,8 @@ InferredOrder infer_order(const TransactionHistory& history, const VersionReader
                           const std::vector<VersionPair>& known, const InferenceLimits& limits,
                           std::uint64_t& steps);
 // Like `infer_order`, for causal consistency of registers.
-InferredOrder infer_causes(const TransactionHistory& history, std::size_t max_bytes,
-                           std::uint64_t& steps, bool has_sessions = true);
+InferredOrder infer_causal_order(const TransactionHistory& history, std::size_t max_bytes,
+                                 std::uint64_t& steps, bool has_sessions = true);
 
 // A variant of atomic visibility.
 struct ViewRule {
@@ -55,7 +55,7 @@ struct ViewRule {
   bool has_sessions;
 };
 // Returns the variant for a level that satisfies `is_view`, and that of read atomic for any other.
-constexpr ViewRule view_of(IsolationLevel level) {
+constexpr ViewRule view_rule_of(IsolationLevel level) {
   return {is_monotonic_view(level), level == IsolationLevel::strong_session_read_atomic};
 }
 
@@ -66,7 +66,7 @@ constexpr ViewRule view_of(IsolationLevel level) {
 //
 // Cost: for each reader and each transaction that it saw, the smaller of the read set and the write
 // set.
-std::optional<std::vector<VersionPair>> pairs_seen_together(const TransactionHistory& history,
-                                                            const ViewRule& rule);
+std::optional<std::vector<VersionPair>> atomic_visibility_order(const TransactionHistory& history,
+                                                                const ViewRule& rule);
 
 }  // namespace faultrig

@@ -35,7 +35,7 @@ class OrderChoices {
   // `steps` is what may still be spent, and is reduced.
   Answer decide(std::uint64_t& steps);
   // After it was found: where an event stands.
-  std::uint32_t place_of(std::uint32_t event) const { return order_.place_of(event); }
+  std::uint32_t place_of(std::uint32_t event) const { return order_.position_of(event); }
 
  private:
   // A pair in its order (even) or the other way round (odd).
@@ -62,7 +62,7 @@ class OrderChoices {
   const VersionReaders& readers_;
   const EventGraph& events_;
   std::span<const VersionPair> open_;
-  GrowingOrder order_;
+  IncrementalTopologicalOrder order_;
 
   std::vector<std::uint8_t> values_;  // of a pair: 0 open, 1 in its order, 2 the other way round
   std::vector<std::uint32_t> level_of_, reason_of_;
@@ -113,7 +113,7 @@ OrderChoices::Answer OrderChoices::decide(std::uint64_t& steps) {
       return Answer::found;
     }
     const auto commit_at = [&](std::uint32_t version) {
-      return order_.place_of(events_.commit_of(history_.versions[version].writer));
+      return order_.position_of(events_.commit_of(history_.versions[version].writer));
     };
     const bool stays = commit_at(open_[pair].earlier) < commit_at(open_[pair].later);
     levels_.push_back(trail_.size());
@@ -269,7 +269,7 @@ OrderChoices::Clause OrderChoices::clause_of_conflict() {
 void OrderChoices::go_back_to(std::uint32_t level) {
   if (levels_.size() <= level) return;
   const std::size_t begin = levels_[level];
-  order_.take_back_to(edges_before_[begin]);
+  order_.undo_to(edges_before_[begin]);
   while (trail_.size() > begin) {
     const std::uint32_t pair = trail_.back() / 2;
     values_[pair] = 0;
@@ -302,7 +302,8 @@ void OrderChoices::prefer(std::uint32_t pair) {
   if (values_[pair] == 0) candidate_ = pair;
 }
 
-GrowingOrder::GrowingOrder(const EventGraph& certain, std::span<const std::uint32_t> order)
+IncrementalTopologicalOrder::IncrementalTopologicalOrder(const EventGraph& certain,
+                                                         std::span<const std::uint32_t> order)
     : certain_(certain),
       place_(certain.size()),
       first_after_(certain.size(), nobody),
@@ -311,14 +312,14 @@ GrowingOrder::GrowingOrder(const EventGraph& certain, std::span<const std::uint3
   for (std::uint32_t place = 0; place < order.size(); ++place) place_[order[place]] = place;
 }
 
-bool GrowingOrder::add(std::uint32_t from, std::uint32_t to, std::uint32_t owner,
-                       std::uint64_t& steps) {
+bool IncrementalTopologicalOrder::add(std::uint32_t from, std::uint32_t to, std::uint32_t owner,
+                                      std::uint64_t& steps) {
   if (place_[from] >= place_[to]) {
     ++search_;
-    if (!look_ahead(from, to, steps)) return false;
+    if (!search_forward(from, to, steps)) return false;
     ++search_;
-    look_back(from, place_[to], steps);
-    move();
+    search_backward(from, place_[to], steps);
+    reorder();
   }
   const auto edge = static_cast<std::uint32_t>(edges_.size());
   edges_.push_back({from, to, owner, first_after_[from], first_before_[to]});
@@ -326,7 +327,7 @@ bool GrowingOrder::add(std::uint32_t from, std::uint32_t to, std::uint32_t owner
   return true;
 }
 
-void GrowingOrder::take_back_to(std::size_t count) {
+void IncrementalTopologicalOrder::undo_to(std::size_t count) {
   for (; edges_.size() > count; edges_.pop_back()) {
     const Edge& last = edges_.back();
     first_after_[last.from] = last.next_after;
@@ -335,7 +336,8 @@ void GrowingOrder::take_back_to(std::size_t count) {
 }
 
 // Everything that `to` leads to, as far as it stands before `from`.
-bool GrowingOrder::look_ahead(std::uint32_t from, std::uint32_t to, std::uint64_t& steps) {
+bool IncrementalTopologicalOrder::search_forward(std::uint32_t from, std::uint32_t to,
+                                                 std::uint64_t& steps) {
   ahead_.assign(1, {to, nobody, nobody});
   seen_[to] = search_;
   if (to == from) {
@@ -347,7 +349,7 @@ bool GrowingOrder::look_ahead(std::uint32_t from, std::uint32_t to, std::uint64_
     const auto meet = [&](std::uint32_t next, std::uint32_t owner) {
       if (steps > 0) --steps;
       if (next == from) {
-        explain(visit, owner);
+        collect_owners(visit, owner);
         return false;
       }
       if (seen_[next] == search_ || place_[next] > place_[from]) return true;
@@ -355,7 +357,7 @@ bool GrowingOrder::look_ahead(std::uint32_t from, std::uint32_t to, std::uint64_
       ahead_.push_back({next, visit, owner});
       return true;
     };
-    for (const std::uint32_t next : certain_.after(event)) {
+    for (const std::uint32_t next : certain_.successors(event)) {
       if (!meet(next, nobody)) return false;
     }
     for (std::uint32_t edge = first_after_[event]; edge != nobody; edge = edges_[edge].next_after) {
@@ -365,7 +367,7 @@ bool GrowingOrder::look_ahead(std::uint32_t from, std::uint32_t to, std::uint64_
   return true;
 }
 
-void GrowingOrder::explain(std::uint32_t visit, std::uint32_t owner) {
+void IncrementalTopologicalOrder::collect_owners(std::uint32_t visit, std::uint32_t owner) {
   owners_.clear();
   if (owner != nobody) owners_.push_back(owner);
   for (; visit != nobody; visit = ahead_[visit].by) {
@@ -375,7 +377,8 @@ void GrowingOrder::explain(std::uint32_t visit, std::uint32_t owner) {
   owners_.erase(std::unique(owners_.begin(), owners_.end()), owners_.end());
 }
 
-void GrowingOrder::look_back(std::uint32_t from, std::uint32_t lowest, std::uint64_t& steps) {
+void IncrementalTopologicalOrder::search_backward(std::uint32_t from, std::uint32_t lowest,
+                                                  std::uint64_t& steps) {
   back_.assign(1, {from, nobody, nobody});
   seen_[from] = search_;
   for (std::size_t visit = 0; visit < back_.size(); ++visit) {
@@ -386,7 +389,7 @@ void GrowingOrder::look_back(std::uint32_t from, std::uint32_t lowest, std::uint
       seen_[next] = search_;
       back_.push_back({next, nobody, nobody});
     };
-    for (const std::uint32_t next : certain_.before(event)) meet(next);
+    for (const std::uint32_t next : certain_.predecessors(event)) meet(next);
     for (std::uint32_t edge = first_before_[event]; edge != nobody;
          edge = edges_[edge].next_before) {
       meet(edges_[edge].from);
@@ -395,7 +398,7 @@ void GrowingOrder::look_back(std::uint32_t from, std::uint32_t lowest, std::uint
 }
 
 // What was found behind comes before what was found ahead, in the places that both had.
-void GrowingOrder::move() {
+void IncrementalTopologicalOrder::reorder() {
   const auto by_place = [&](const Visit& a, const Visit& b) {
     return place_[a.event] < place_[b.event];
   };
@@ -410,16 +413,17 @@ void GrowingOrder::move() {
   for (const Visit& visit : ahead_) place_[visit.event] = places_[next++];
 }
 
-OrderAnswer find_order(const TransactionHistory& history, const std::vector<VersionPair>& known,
-                       const CycleLimits& limits, std::size_t max_bytes, std::uint64_t& steps) {
+OrderSearchResult find_order(const TransactionHistory& history,
+                             const std::vector<VersionPair>& known, const ForbiddenCycles& limits,
+                             std::size_t max_bytes, std::uint64_t& steps) {
   const VersionOrders orders(history, {});
   const TransactionEffects effects =
       limits.rule == CycleRule::changes
           ? reads_before_changes(history, orders)
           : transaction_effects(history, &orders, limits.rule != CycleRule::items);
-  OrderAnswer answer;
+  OrderSearchResult answer;
   if (effects.is_contradictory) {
-    answer.kind = OrderAnswer::Kind::impossible;
+    answer.kind = OrderSearchResult::Kind::impossible;
     return answer;
   }
   // A schedule knows nothing of versions that come first.
@@ -428,7 +432,7 @@ OrderAnswer find_order(const TransactionHistory& history, const std::vector<Vers
                              history.kind == TransactionHistory::Kind::registers;
   if (may_be_serial) {
     if (auto order = serial_schedule(history, effects, steps)) {
-      answer.kind = OrderAnswer::Kind::found;
+      answer.kind = OrderSearchResult::Kind::found;
       answer.order = std::move(*order);
       return answer;
     }
@@ -437,14 +441,15 @@ OrderAnswer find_order(const TransactionHistory& history, const std::vector<Vers
   InferredOrder inferred = infer_order(history, readers, known, {limits, false, max_bytes}, steps);
   answer.pairs = std::move(inferred.pairs);
   answer.open = inferred.open.size();
-  if (inferred.kind == InferredOrder::Kind::cycle) answer.kind = OrderAnswer::Kind::impossible;
+  if (inferred.kind == InferredOrder::Kind::cycle)
+    answer.kind = OrderSearchResult::Kind::impossible;
   if (inferred.kind != InferredOrder::Kind::open) return answer;
   const EventGraph events(
       dependency_graph(history, {limits.has_sessions, limits.has_real_time, {}, answer.pairs}),
       limits);
   const std::vector<std::uint32_t> order = EventReach::sorted(events);
   if (order.size() < events.size()) {
-    answer.kind = OrderAnswer::Kind::impossible;
+    answer.kind = OrderSearchResult::Kind::impossible;
     return answer;
   }
   OrderChoices choices(history, readers, events, order, inferred.open);
@@ -452,12 +457,12 @@ OrderAnswer find_order(const TransactionHistory& history, const std::vector<Vers
     case OrderChoices::Answer::out_of_budget:
       return answer;
     case OrderChoices::Answer::impossible:
-      answer.kind = OrderAnswer::Kind::impossible;
+      answer.kind = OrderSearchResult::Kind::impossible;
       return answer;
     case OrderChoices::Answer::found:
       break;
   }
-  answer.kind = OrderAnswer::Kind::found;
+  answer.kind = OrderSearchResult::Kind::found;
   for (std::uint32_t i = 0; i < history.size(); ++i) {
     if (history.is_committed[i]) answer.order.push_back(i);
   }

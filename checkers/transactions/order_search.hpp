@@ -17,7 +17,7 @@
 
 namespace faultrig {
 
-struct OrderAnswer {
+struct OrderSearchResult {
   enum class Kind { found, impossible, out_of_budget };
   Kind kind = Kind::out_of_budget;
   std::vector<std::uint32_t> order;  // the transactions in commit order, if one was found
@@ -27,21 +27,22 @@ struct OrderAnswer {
 
 // Searches for a commit order that respects the pairs in `known`. Requires a rule for which
 // `EventGraph::decides` is true. The work is deducted from the budget `steps`.
-OrderAnswer find_order(const TransactionHistory& history, const std::vector<VersionPair>& known,
-                       const CycleLimits& limits, std::size_t max_bytes, std::uint64_t& steps);
+OrderSearchResult find_order(const TransactionHistory& history,
+                             const std::vector<VersionPair>& known, const ForbiddenCycles& limits,
+                             std::size_t max_bytes, std::uint64_t& steps);
 
 // A topological order of events that is maintained as edges are added and removed (Pearce and
 // Kelly, JEA 2007).
 //
 // An edge that fits the order costs nothing, and any other moves only the events between its ends.
 // Each edge has an owner, a tag by which the caller learns which of its choices caused a cycle.
-class GrowingOrder {
+class IncrementalTopologicalOrder {
  public:
   static constexpr std::uint32_t nobody = ~std::uint32_t{0};  // the owner of the fixed edges
 
   // `certain` holds the fixed edges and must outlive this object. `order` is a topological order of
   // it.
-  GrowingOrder(const EventGraph& certain, std::span<const std::uint32_t> order);
+  IncrementalTopologicalOrder(const EventGraph& certain, std::span<const std::uint32_t> order);
 
   // Adds an edge. Returns false and changes nothing if it would close a cycle. The work is deducted
   // from `steps`.
@@ -51,9 +52,9 @@ class GrowingOrder {
 
   std::size_t added() const { return edges_.size(); }
   // Removes the most recent edges until `count` added ones remain.
-  void take_back_to(std::size_t count);
+  void undo_to(std::size_t count);
 
-  std::uint32_t place_of(std::uint32_t event) const { return place_[event]; }
+  std::uint32_t position_of(std::uint32_t event) const { return place_[event]; }
 
  private:
   struct Edge {
@@ -66,10 +67,10 @@ class GrowingOrder {
     std::uint32_t owner;  // of the edge
   };
 
-  bool look_ahead(std::uint32_t from, std::uint32_t to, std::uint64_t& steps);
-  void look_back(std::uint32_t from, std::uint32_t lowest, std::uint64_t& steps);
-  void move();
-  void explain(std::uint32_t visit, std::uint32_t owner);
+  bool search_forward(std::uint32_t from, std::uint32_t to, std::uint64_t& steps);
+  void search_backward(std::uint32_t from, std::uint32_t lowest, std::uint64_t& steps);
+  void reorder();
+  void collect_owners(std::uint32_t visit, std::uint32_t owner);
 
   const EventGraph& certain_;
   std::vector<std::uint32_t> place_;

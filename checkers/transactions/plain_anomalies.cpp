@@ -49,7 +49,7 @@ class ReadScan {
       if (history.is_committed[i]) scan(i);  // of unknown ones there are only writes
     }
     if (history.has_unknown_writes) return;
-    for (const TransactionHistory::ForeignList& list : history.foreign_lists) {
+    for (const TransactionHistory::ListWithoutInitial& list : history.lists_without_initial) {
       const std::uint32_t key = history.versions[list.version].key;
       findings.add({PlainAnomaly::unwritten_read, key, list.version, list.transaction});
     }
@@ -341,7 +341,7 @@ class SessionScan {
       : history_(history), findings_(findings) {}
 
   void scan(std::uint32_t transaction) {
-    auto& written = written_by_[history_.lives[transaction].process];
+    auto& written = written_by_[history_.intervals[transaction].process];
     for (const OutsideRead& read : outside_reads(history_, transaction)) {
       const auto own = written.find(read.access.key);
       if (own == written.end() || !misses(read.access, own->second)) continue;
@@ -414,7 +414,7 @@ std::string_view to_string(PlainAnomaly anomaly) {
   return "?";
 }
 
-IsolationLevel forbidden_from(PlainAnomaly anomaly) {
+IsolationLevel weakest_forbidding_level(PlainAnomaly anomaly) {
   switch (anomaly) {
     case PlainAnomaly::unwritten_read:
     case PlainAnomaly::cyclic_versions:
@@ -455,9 +455,9 @@ void PlainFindings::add(const PlainFinding& finding) {
   counts.insert(counts.begin() + index, 1);
 }
 
-bool is_plainly_broken(const PlainFindings& findings, IsolationLevel level) {
+bool forbids_any_finding(const PlainFindings& findings, IsolationLevel level) {
   return std::any_of(findings.first.begin(), findings.first.end(), [&](const auto& finding) {
-    return implies(level, forbidden_from(finding.anomaly));
+    return implies(level, weakest_forbidding_level(finding.anomaly));
   });
 }
 
@@ -472,10 +472,10 @@ void find_in_assumptions(const TransactionHistory& history,
   if (history.misses.empty()) return;
   std::unordered_map<Value, std::uint32_t> keys;
   for (std::uint32_t key = 0; key < history.keys.size(); ++key) {
-    keys.emplace(key_name(*history.keys[key].name), key);
+    keys.emplace(canonical_key(*history.keys[key].name), key);
   }
-  for (const TransactionHistory::Miss& miss : history.misses) {
-    using MissKind = TransactionHistory::Miss::Kind;
+  for (const TransactionHistory::QueryError& miss : history.misses) {
+    using MissKind = TransactionHistory::QueryError::Kind;
     const auto key = keys.find(miss.key);
     if (key == keys.end()) continue;
     const PlainAnomaly anomaly = miss.kind == MissKind::known_row ? PlainAnomaly::internal
@@ -486,12 +486,13 @@ void find_in_assumptions(const TransactionHistory& history,
   }
 }
 
-[[gnu::flatten]] void find_in_reads(const TransactionHistory& history, PlainFindings& findings) {
+[[gnu::flatten]] void find_read_anomalies(const TransactionHistory& history,
+                                          PlainFindings& findings) {
   ReadScan(history, findings);
 }
 
-void find_between(const TransactionHistory& history, const std::vector<std::uint32_t>& suspects,
-                  PlainFindings& findings) {
+void find_pairwise_anomalies(const TransactionHistory& history,
+                             const std::vector<std::uint32_t>& suspects, PlainFindings& findings) {
   PairScan scan(history, findings);
   SessionScan sessions(history, findings);
   for (const std::uint32_t transaction : suspects) {

@@ -32,7 +32,7 @@ enum class PlainAnomaly : std::uint8_t {
 
 std::string_view to_string(PlainAnomaly anomaly);
 // Returns the weakest level that forbids the anomaly.
-IsolationLevel forbidden_from(PlainAnomaly anomaly);
+IsolationLevel weakest_forbidding_level(PlainAnomaly anomaly);
 
 struct PlainFinding {
   PlainAnomaly anomaly;
@@ -50,17 +50,17 @@ struct PlainFindings {
 };
 
 // Returns whether the level forbids any of the findings.
-bool is_plainly_broken(const PlainFindings& findings, IsolationLevel level);
+bool forbids_any_finding(const PlainFindings& findings, IsolationLevel level);
 
 // Adds the anomalies that single reads show. Cost: linear.
-void find_in_reads(const TransactionHistory& history, PlainFindings& findings);
+void find_read_anomalies(const TransactionHistory& history, PlainFindings& findings);
 // Adds the versions that contradict the assumptions (assumptions.hpp), and the rows that a query
 // got wrong.
 void find_in_assumptions(const TransactionHistory& history,
                          const std::vector<std::uint32_t>& contradictions, PlainFindings& findings);
 // Adds the anomalies between two transactions, such as lost updates. All of these lie on cycles, so
 // only `suspects` are examined, in order of their numbers.
-void find_between(const TransactionHistory& history, const std::vector<std::uint32_t>& suspects,
-                  PlainFindings& findings);
+void find_pairwise_anomalies(const TransactionHistory& history,
+                             const std::vector<std::uint32_t>& suspects, PlainFindings& findings);
 
 }  // namespace faultrig

@@ -41,7 +41,7 @@ class RowIndex {
 
   // Requires that nothing has been looked up yet.
   void add(const Value& key, const Value& row) {
-    const auto [known, is_new] = numbers_.try_emplace(key_name(key), names_.size());
+    const auto [known, is_new] = numbers_.try_emplace(canonical_key(key), names_.size());
     const std::uint32_t number = known->second;
     if (is_new) {
       names_.push_back(known->first);
@@ -72,7 +72,7 @@ class RowIndex {
 
   const Value& name_of(std::uint32_t key) const { return names_[key]; }
   std::size_t size() const { return names_.size(); }
-  bool is_ever_deleted(const Value& key) const { return deleted_.contains(key_name(key)); }
+  bool is_ever_deleted(const Value& key) const { return deleted_.contains(canonical_key(key)); }
 
  private:
   std::unordered_map<Value, std::uint32_t> numbers_;
@@ -94,7 +94,7 @@ class PredicateReader {
     }
     for (const Operation& operation : operations) {
       if (operation.outcome == Outcome::fail) continue;
-      if (sets_up_keys(operation)) {
+      if (is_init_operation(operation)) {
         for (const auto& [key, value] : operation.input.as_map()) index_.add(Value(key), value);
       } else if (const Value& request = request_of(operation); request.is_list()) {
         for (const Value& step : request.as_list()) {
@@ -110,7 +110,7 @@ class PredicateReader {
   PlainTransactions read() {
     for (std::uint32_t i = 0; i < plain_.operations.size(); ++i) {
       Operation& operation = plain_.operations[i];
-      if (sets_up_keys(operation)) {
+      if (is_init_operation(operation)) {
         operation.input = operation.output = writes_of(operation.input);
         continue;
       }
@@ -133,7 +133,7 @@ class PredicateReader {
   }
 
  private:
-  using MissKind = TransactionHistory::Miss::Kind;
+  using MissKind = TransactionHistory::QueryError::Kind;
 
   // A transaction, as far as it has been translated.
   struct Progress {
@@ -161,8 +161,8 @@ class PredicateReader {
       if (known == PredicateStep::read) return nullptr;
       return known == PredicateStep::deletion ? &deleted_row() : &step.as_list()[2];
     }
-    const auto access = access_text_from(step);
-    return access && access->kind == AccessText::Kind::write ? access->value : nullptr;
+    const auto access = parse_access(step);
+    return access && access->kind == ParsedAccess::Kind::write ? access->value : nullptr;
   }
 
   void add_steps(const Value& asked, const Value* told, Progress& progress) {
@@ -173,19 +173,19 @@ class PredicateReader {
     }
     const Value& step = known || told == nullptr ? asked : *told;
     if (const Value* row = row_written_by(step)) {
-      progress.written[key_name(step.as_list()[1])] = *row;
+      progress.written[canonical_key(step.as_list()[1])] = *row;
       progress.steps.push_back(known ? Value::list({"w", step.as_list()[1], *row}) : step);
       return;
     }
-    const auto access = access_text_from(step);
-    if (told == nullptr || !access || access->kind != AccessText::Kind::read) {
+    const auto access = parse_access(step);
+    if (told == nullptr || !access || access->kind != ParsedAccess::Kind::read) {
       progress.steps.push_back(step);
     } else if (access->value->is_nil() && index_.is_ever_deleted(*access->key)) {
       const std::uint32_t begin = progress.size();
-      add_absent(key_name(*access->key), unmatched_step(*access->key), {}, progress);
+      add_absent(canonical_key(*access->key), unmatched_step(*access->key), {}, progress);
       plain_.queries.push_back({progress.transaction, begin, progress.size(), {}, true});
     } else {
-      progress.read[key_name(*access->key)] = *access->value;
+      progress.read[canonical_key(*access->key)] = *access->value;
       progress.steps.push_back(step);
     }
   }
@@ -226,7 +226,7 @@ class PredicateReader {
     if (!rows.is_map()) return returned;
     for (const auto& [key, row] : rows.as_map()) {
       if (row.is_nil()) continue;  // the same as no row
-      const Value& name = *returned.insert(key_name(Value(key))).first;
+      const Value& name = *returned.insert(canonical_key(Value(key))).first;
       progress.steps.push_back(Value::list({"r", name, row}));
       progress.read[name] = row;
       if (!predicate.matches(row)) {
@@ -256,15 +256,15 @@ class PredicateReader {
 bool is_transaction_text(const Value& value) {
   return value.is_list() && !value.as_list().empty() &&
          std::all_of(value.as_list().begin(), value.as_list().end(), [](const Value& text) {
-           return access_text_from(text).has_value() || is_about_predicates(text);
+           return parse_access(text).has_value() || is_predicate_step(text);
          });
 }
 
 }  // namespace
 
-bool is_about_predicates(const Value& text) { return predicate_step(text).has_value(); }
+bool is_predicate_step(const Value& text) { return predicate_step(text).has_value(); }
 
-bool sets_up_keys(const Operation& operation) {
+bool is_init_operation(const Operation& operation) {
   return operation.f == "init" && operation.input.is_map();
 }
 
@@ -272,7 +272,7 @@ PlainTransactions without_predicates(std::span<const Operation> operations, cons
   return PredicateReader(operations, initial).read();
 }
 
-bool begins_with(const Value& told, const Value& held) {
+bool starts_with_initial_list(const Value& told, const Value& held) {
   if (!held.is_list()) return true;
   const Value::List& first = held.as_list();
   if (!told.is_list()) return first.empty();
@@ -280,7 +280,7 @@ bool begins_with(const Value& told, const Value& held) {
   return list.size() >= first.size() && std::equal(first.begin(), first.end(), list.begin());
 }
 
-void find_start(TransactionHistory& history) {
+void infer_initial_value(TransactionHistory& history) {
   if (history.has_unknown_writes) return;
   const auto is_unwritten = [](const TransactionHistory::Version& version) {
     return version.writer == TransactionHistory::none && !version.is_ambiguous;
@@ -302,7 +302,7 @@ void find_start(TransactionHistory& history) {
 void put_init_first(TransactionHistory& history) {
   if (history.kind != TransactionHistory::Kind::registers) return;
   for (std::uint32_t i = 0; i < history.size(); ++i) {
-    if (!history.is_committed[i] || !sets_up_keys(history.operations[i])) continue;
+    if (!history.is_committed[i] || !is_init_operation(history.operations[i])) continue;
     for (const TransactionHistory::Access& access : history.accesses_of(i)) {
       TransactionHistory::Key& key = history.keys[access.key];
       TransactionHistory::Version& version = history.versions[access.version];
@@ -321,7 +321,7 @@ bool has_transactions(std::span<const Operation> operations) {
   for (const Operation& operation : operations) {
     const Value& request = request_of(operation);
     if (request.is_nil() || (request.is_list() && request.as_list().empty())) continue;
-    if (sets_up_keys(operation)) continue;
+    if (is_init_operation(operation)) continue;
     (is_transaction_text(request) ? names : other_names).insert(operation.f);
   }
   return !names.empty() && std::none_of(names.begin(), names.end(), [&](const std::string& name) {
@@ -335,24 +335,24 @@ TransactionHistory::Kind kind_of(std::span<const Operation> operations) {
     for (const Value* told : {&request_of(operation), &operation.output}) {
       if (!told->is_list()) continue;
       for (const Value& text : told->as_list()) {
-        const auto access = access_text_from(text);
+        const auto access = parse_access(text);
         if (!access) continue;
-        if (access->kind == AccessText::Kind::append) return Kind::lists;
-        if (access->kind == AccessText::Kind::write) return Kind::registers;
+        if (access->kind == ParsedAccess::Kind::append) return Kind::lists;
+        if (access->kind == ParsedAccess::Kind::write) return Kind::registers;
       }
     }
   }
   for (const Operation& operation : operations) {
     if (!operation.output.is_list()) continue;
     for (const Value& text : operation.output.as_list()) {
-      const auto access = access_text_from(text);
+      const auto access = parse_access(text);
       if (access && access->value->is_list()) return Kind::lists;
     }
   }
   return Kind::registers;
 }
 
-bool has_others_between(std::span<const Operation> operations) {
+bool has_non_transactions(std::span<const Operation> operations) {
   std::set<std::string> names, other_names;
   for (const Operation& operation : operations) {
     const Value& request = request_of(operation);
@@ -368,8 +368,8 @@ bool has_appends(std::span<const Operation> operations) {
     const Value& request = request_of(operation);
     return request.is_list() &&
            std::any_of(request.as_list().begin(), request.as_list().end(), [](const Value& text) {
-             const auto access = access_text_from(text);
-             return access && access->kind == AccessText::Kind::append;
+             const auto access = parse_access(text);
+             return access && access->kind == ParsedAccess::Kind::append;
            });
   });
 }

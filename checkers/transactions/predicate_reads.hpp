@@ -20,9 +20,9 @@
 namespace faultrig {
 
 // Returns whether the value is a predicate read, an insert or a delete.
-bool is_about_predicates(const Value& text);
+bool is_predicate_step(const Value& text);
 // Returns whether the operation sets initial values, like {:f :init, :value {:x 0}}.
-bool sets_up_keys(const Operation& operation);
+bool is_init_operation(const Operation& operation);
 
 // The steps of a plain transaction that stand for one query: a read of each row that it returned,
 // and an `unmatched` step for each row that it did not.
@@ -35,7 +35,7 @@ struct PlainQuery {
 
 struct PlainTransactions {
   std::vector<Operation> operations;  // one for each original operation
-  std::vector<TransactionHistory::Miss> misses;
+  std::vector<TransactionHistory::QueryError> misses;
   std::vector<PlainQuery> queries;
   std::vector<TransactionHistory::Complaint> complaints;
 };
@@ -46,12 +46,12 @@ PlainTransactions without_predicates(std::span<const Operation> operations,
 
 // Returns whether the list `told`, which was read, starts with the key's initial list `held`.
 // Returns true if `held` is not a list.
-bool begins_with(const Value& told, const Value& held);
+bool starts_with_initial_list(const Value& told, const Value& held);
 
 // Infers the initial value of registers, since many databases start with 0 or "" in place of nil,
 // and sets `history.start`. It does so only if no read returned nil, the value was never written,
 // and no other unwritten value was read.
-void find_start(TransactionHistory& history);
+void infer_initial_value(TransactionHistory& history);
 
 // Makes the value that an `init` operation wrote the first version of its key, which all others
 // follow. If several wrote a key, the first in the history counts.

@@ -68,7 +68,7 @@ class SerialScheduler {
     for (std::uint32_t version = 0; version < missing_readers_.size(); ++version) {
       missing_readers_[version] = static_cast<std::uint32_t>(readers_.of(version).size());
     }
-    for (const TransactionMoment& moment : moments_of(history)) {
+    for (const TransactionBoundary& moment : transaction_boundaries(history)) {
       if (moment.is_end) ends_.push_back(moment.transaction);
     }
     for (std::uint32_t i = 0; i < history.size(); ++i) {
@@ -79,7 +79,8 @@ class SerialScheduler {
     std::unordered_map<ProcessId, std::uint32_t> last;
     for (std::uint32_t i = 0; i < history.size(); ++i) {
       if (!history.is_committed[i]) continue;
-      before_[i] = std::exchange(last.try_emplace(history.lives[i].process, none).first->second, i);
+      before_[i] =
+          std::exchange(last.try_emplace(history.intervals[i].process, none).first->second, i);
       if (before_[i] != none) after_[before_[i]] = i;
     }
   }
@@ -116,7 +117,7 @@ class SerialScheduler {
     std::vector<Choice> choices;
   };
 
-  std::int64_t end_of(std::uint32_t one) const { return history_.lives[one].end; }
+  std::int64_t end_of(std::uint32_t one) const { return history_.intervals[one].end; }
   std::uint32_t writer_of(std::uint32_t version) const { return history_.versions[version].writer; }
   bool is_over(std::uint32_t one) const { return place_[one] != none; }
   void spend(std::size_t steps) { steps_ -= std::min<std::uint64_t>(steps_, steps); }
@@ -131,7 +132,8 @@ class SerialScheduler {
   void admit() {
     while (is_over(ends_[next_end_])) ++next_end_;
     horizon_ = end_of(ends_[next_end_]);
-    for (; admitted_ < history_.size() && history_.lives[admitted_].begin < horizon_; ++admitted_) {
+    for (; admitted_ < history_.size() && history_.intervals[admitted_].begin < horizon_;
+         ++admitted_) {
       if (history_.is_committed[admitted_]) wait(admitted_);
     }
   }
@@ -345,15 +347,15 @@ class SerialScheduler {
 };
 
 bool is_in_order_of_begin(const TransactionHistory& history) {
-  return std::is_sorted(history.lives.begin(), history.lives.end(),
+  return std::is_sorted(history.intervals.begin(), history.intervals.end(),
                         [](const auto& a, const auto& b) { return a.begin < b.begin; });
 }
 
 // Only transactions that have an end count.
 std::uint64_t max_in_flight(const TransactionHistory& history) {
   std::uint64_t limit = 0, now = 0;
-  for (const TransactionMoment& moment : moments_of(history)) {
-    if (moment.transaction == none || history.lives[moment.transaction].end == Operation::never)
+  for (const TransactionBoundary& moment : transaction_boundaries(history)) {
+    if (moment.transaction == none || history.intervals[moment.transaction].end == Operation::never)
       continue;
     now = moment.is_end ? now - 1 : now + 1;
     limit = std::max(limit, now);
@@ -374,10 +376,10 @@ bool explains(const TransactionHistory& history, const TransactionEffects& effec
   for (const std::uint32_t one : order) {
     if (!is_missing[one]) return false;
     is_missing[one] = false;
-    const auto [before, is_first] = last.try_emplace(history.lives[one].process, one);
+    const auto [before, is_first] = last.try_emplace(history.intervals[one].process, one);
     if (!is_first && std::exchange(before->second, one) > one) return false;
-    latest_begin = std::max(latest_begin, history.lives[one].begin);
-    if (history.lives[one].end < latest_begin) return false;
+    latest_begin = std::max(latest_begin, history.intervals[one].begin);
+    if (history.intervals[one].end < latest_begin) return false;
     for (const KeyVersion& read : effects.reads_of(one)) {
       if (current[read.key] != read.version) return false;
     }
@@ -393,11 +395,11 @@ TimeBounds::TimeBounds(const TransactionHistory& history, const TransactionEffec
   const auto is_known = [&](const KeyVersion& read) { return read.version < of_version.size(); };
   for (std::uint32_t i = history.size(); i-- > 0;) {
     if (!history.is_committed[i]) continue;
-    std::int64_t latest = history.lives[i].end;
+    std::int64_t latest = history.intervals[i].end;
     for (const KeyVersion& write : effects.writes_of(i)) {
       latest = std::min(latest, of_version[write.version].latest);
     }
-    of_transaction[i] = {history.lives[i].begin, latest};
+    of_transaction[i] = {history.intervals[i].begin, latest};
     for (const KeyVersion& write : effects.writes_of(i)) of_version[write.version].latest = latest;
     for (const KeyVersion& read : effects.reads_of(i)) {
       if (!is_known(read)) continue;

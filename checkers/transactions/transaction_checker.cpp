@@ -35,7 +35,7 @@ class TransactionChecker : public Checker {
     const TransactionHistory transactions =
         transaction_history(history.operations(), initial_, assumptions_.has_initial_state,
                             assumptions_.has_real_time, assumptions_.is_excerpt);
-    const IsolationAnswer answer = check_isolation(transactions, budget, assumptions_, level_);
+    const IsolationResult answer = check_isolation(transactions, budget, assumptions_, level_);
     return isolation_verdict(transactions, answer, level_, assumptions_);
   }
 
@@ -47,7 +47,7 @@ class TransactionChecker : public Checker {
 
 }  // namespace
 
-Verdict isolation_verdict(const TransactionHistory& transactions, const IsolationAnswer& answer,
+Verdict isolation_verdict(const TransactionHistory& transactions, const IsolationResult& answer,
                           IsolationLevel level, const Assumptions& assumptions) {
   const bool is_list = transactions.kind == TransactionHistory::Kind::lists;
   Verdict verdict;

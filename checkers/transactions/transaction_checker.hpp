@@ -14,10 +14,10 @@ namespace faultrig {
 // The name of the statistic that lists a verdict's assumptions, such as "that keys start as 0".
 inline constexpr std::string_view assumed_for_verdict = "assumed";
 
-struct IsolationAnswer;
+struct IsolationResult;
 
 // Builds the verdict on one level. If the level is violated, `transactions.operations` must be set.
-Verdict isolation_verdict(const TransactionHistory& transactions, const IsolationAnswer& answer,
+Verdict isolation_verdict(const TransactionHistory& transactions, const IsolationResult& answer,
                           IsolationLevel level, const Assumptions& assumptions);
 
 // Returns a checker for one level. `initial` is nil, or a map of the keys' initial values.

@@ -13,7 +13,7 @@ using transaction_numbers::none;
 // The initial version of a key where it was read as nobody had written it.
 std::uint32_t version_read(const TransactionHistory& history, const VersionOrders* orders,
                            const TransactionHistory::Access& access) {
-  const std::uint32_t place = orders != nullptr ? orders->place_of(access)
+  const std::uint32_t place = orders != nullptr ? orders->observed_prefix(access)
                               : access.version == TransactionHistory::initial ? 0
                                                                               : none;
   if (place == 0) return static_cast<std::uint32_t>(history.versions.size()) + access.key;

@@ -62,22 +62,22 @@ TransactionEffects reads_before_changes(const TransactionHistory& history,
                                         const VersionOrders& orders);
 
 // The invocation or completion of a committed transaction.
-struct TransactionMoment {
+struct TransactionBoundary {
   std::uint32_t transaction = TransactionHistory::none;  // `none` for any other event
   bool is_end = false;
 };
 
 // Returns the invocations and completions of committed transactions, indexed by event. Cost: linear
 // in the number of events.
-inline std::vector<TransactionMoment> moments_of(const TransactionHistory& history) {
+inline std::vector<TransactionBoundary> transaction_boundaries(const TransactionHistory& history) {
   std::int64_t latest = -1;
-  for (const TransactionHistory::Life& life : history.lives) {
+  for (const TransactionHistory::Interval& life : history.intervals) {
     latest = std::max(latest, life.end != Operation::never ? life.end : life.begin);
   }
-  std::vector<TransactionMoment> moments(static_cast<std::size_t>(latest + 1));
+  std::vector<TransactionBoundary> moments(static_cast<std::size_t>(latest + 1));
   for (std::uint32_t i = 0; i < history.size(); ++i) {
     if (!history.is_committed[i]) continue;
-    const TransactionHistory::Life& life = history.lives[i];
+    const TransactionHistory::Interval& life = history.intervals[i];
     moments[static_cast<std::size_t>(life.begin)] = {i, false};
     if (life.end != Operation::never) {
       moments[static_cast<std::size_t>(life.end)] = {i, true};

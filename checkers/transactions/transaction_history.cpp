@@ -202,9 +202,9 @@ class TransactionReader {
     for (std::uint32_t i = 0; i < plain.size(); ++i) {
       ahead.come_to(i);
       const Operation& operation = result_.operations[i];
-      result_.lives.push_back({operation.process, operation.invoked_at,
-                               result_.has_real_time ? operation.completed_at : Operation::never,
-                               operation.outcome});
+      result_.intervals.push_back(
+          {operation.process, operation.invoked_at,
+           result_.has_real_time ? operation.completed_at : Operation::never, operation.outcome});
       result_.accesses_begin.push_back(static_cast<std::uint32_t>(result_.accesses.size()));
       add_transaction(i);
       if (has_met_predicates_) return {};
@@ -214,8 +214,8 @@ class TransactionReader {
     settle_reads();
     split_repeated_values(result_, seen_, starts_as_nil_);
     if (is_excerpt_) excuse_missing_writers(result_);
-    settle_commits(result_, seen_);
-    result_.has_other_operations = has_met_others_ && has_others_between(plain);
+    mark_committed(result_, seen_);
+    result_.has_other_operations = has_met_others_ && has_non_transactions(plain);
     return std::move(result_);
   }
   // Then the history is to be read without them.
@@ -231,16 +231,16 @@ class TransactionReader {
       const Value& request = request_of(plain_[i]);
       if (!request.is_list()) continue;
       for (const Value& text : request.as_list()) {
-        const auto access = access_text_from(text);
+        const auto access = parse_access(text);
         ++accesses;
-        if (access && access->kind != AccessText::Kind::read) ++writes;
+        if (access && access->kind != ParsedAccess::Kind::read) ++writes;
       }
     }
     const auto expected = [&](std::size_t found) {
       return std::min(found * step + found * step / 16, 8 * size);
     };
     reserve_large(result_.accesses_begin, size + 1);
-    reserve_large(result_.lives, size);
+    reserve_large(result_.intervals, size);
     reserve_large(result_.accesses, expected(accesses));
     reserve_large(result_.versions, expected(writes));
     versions_.reserve(expected(writes));
@@ -266,7 +266,7 @@ class TransactionReader {
   void add_initial() {
     if (!initial_.is_map()) return;
     for (const auto& [key, held] : initial_.as_map())
-      result_.initial_names.push_back(key_name(Value(key)));
+      result_.initial_names.push_back(canonical_key(Value(key)));
     std::size_t at = 0;
     for (const auto& [key, held] : initial_.as_map()) {
       const std::uint32_t number = key_number(result_.initial_names[at++]);
@@ -286,7 +286,7 @@ class TransactionReader {
     const Operation& operation = plain_[number];
     const Value& request = request_of(operation);
     if (!request.is_list()) {
-      has_met_predicates_ = sets_up_keys(operation);
+      has_met_predicates_ = is_init_operation(operation);
       if (operation.outcome == Outcome::fail) return;
       result_.has_unknown_writes = true;
       if (!request.is_nil()) has_met_others_ = true;
@@ -301,16 +301,16 @@ class TransactionReader {
     const bool is_ok = operation.outcome == Outcome::ok;
     const bool is_told = is_ok && understand(asked, operation.output);
     if (is_ok && !is_told) {
-      const std::string wrong = why_not_answered(request, operation.output);
+      const std::string wrong = response_mismatch(request, operation.output);
       if (!wrong.empty())
         result_.complain(number, "its response does not match its request: " + wrong);
     }
     for (std::size_t i = 0; i < asked.size(); ++i) {
       if (is_told) {
         add_access(number, asked_[i], told_values_[i]);
-      } else if (const auto access = access_text_from(asked[i])) {
+      } else if (const auto access = parse_access(asked[i])) {
         add_access(number, *access, nullptr);
-      } else if (is_about_predicates(asked[i]) && plain_.data() == result_.operations.data()) {
+      } else if (is_predicate_step(asked[i]) && plain_.data() == result_.operations.data()) {
         has_met_predicates_ = true;
       } else {
         result_.complain(number,
@@ -325,17 +325,17 @@ class TransactionReader {
     asked_.clear();
     told_values_.clear();
     for (std::size_t i = 0; i < asked.size(); ++i) {
-      const auto request = access_text_from(asked[i]);
-      const auto told = access_text_from(answer.as_list()[i]);
-      if (!request || !told || !answers_access(*request, *told)) return false;
+      const auto request = parse_access(asked[i]);
+      const auto told = parse_access(answer.as_list()[i]);
+      if (!request || !told || !access_matches(*request, *told)) return false;
       asked_.push_back(*request);
       told_values_.push_back(told->value);
     }
     return true;
   }
 
-  void add_access(std::uint32_t transaction, const AccessText& asked, const Value* told) {
-    if (asked.kind == AccessText::Kind::unmatched) {
+  void add_access(std::uint32_t transaction, const ParsedAccess& asked, const Value* told) {
+    if (asked.kind == ParsedAccess::Kind::unmatched) {
       if (told == nullptr) return;
       if (result_.kind == Kind::lists || plain_.data() == result_.operations.data()) {
         return result_.complain(transaction, "predicate reads need a history of registers");
@@ -343,11 +343,11 @@ class TransactionReader {
       result_.accesses.push_back({key_number(*asked.key), none, 0, false, true});
       return;
     }
-    if (asked.kind == AccessText::Kind::read) {
+    if (asked.kind == ParsedAccess::Kind::read) {
       if (told != nullptr) add_read(transaction, key_number(*asked.key), *told);
       return;
     }
-    const bool appends = asked.kind == AccessText::Kind::append;
+    const bool appends = asked.kind == ParsedAccess::Kind::append;
     const Value* value = asked.value->is_nil() && told != nullptr ? told : asked.value;
     if (appends != (result_.kind == Kind::lists)) {
       return result_.complain(
@@ -407,8 +407,8 @@ class TransactionReader {
     }
     read.length = told.is_list() ? static_cast<std::uint32_t>(told.as_list().size()) : 0;
     if (read.length == 0) read.version = TransactionHistory::initial;
-    if (read.key < held_.size() && !begins_with(told, *held_[read.key])) {
-      result_.foreign_lists.push_back({transaction, version_of(read.key, told, none)});
+    if (read.key < held_.size() && !starts_with_initial_list(told, *held_[read.key])) {
+      result_.lists_without_initial.push_back({transaction, version_of(read.key, told, none)});
     }
     compare_with_longest(transaction, read.key, told);
   }
@@ -452,7 +452,7 @@ class TransactionReader {
 
   // Nil is a value as well where somebody wrote it, or a key held it from the start.
   void settle_registers() {
-    if (starts_as_nil_ && initial_.is_nil() && nil_reads_.empty()) find_start(result_);
+    if (starts_as_nil_ && initial_.is_nil() && nil_reads_.empty()) infer_initial_value(result_);
     for (const std::size_t place : nil_reads_) {
       Access& read = result_.accesses[place];
       read.version = versions_.find(read.key, Value());
@@ -494,7 +494,7 @@ class TransactionReader {
   bool has_met_others_ = false;
   bool has_met_predicates_ = false;
   std::span<const Operation> plain_;
-  std::vector<AccessText> asked_;          // of the transaction that is read
+  std::vector<ParsedAccess> asked_;        // of the transaction that is read
   std::vector<const Value*> told_values_;  // and what it was answered
   TransactionHistory result_;
   KeyNumbers keys_;
@@ -508,12 +508,12 @@ class TransactionReader {
 
 }  // namespace
 
-void settle_commits(TransactionHistory& history, std::span<const std::uint32_t> also_read) {
+void mark_committed(TransactionHistory& history, std::span<const std::uint32_t> also_read) {
   history.is_committed.resize(history.size());
   bool has_unknown_outcomes = false;
   for (std::uint32_t i = 0; i < history.size(); ++i) {
-    history.is_committed[i] = history.lives[i].outcome == Outcome::ok;
-    has_unknown_outcomes = has_unknown_outcomes || history.lives[i].outcome == Outcome::info;
+    history.is_committed[i] = history.intervals[i].outcome == Outcome::ok;
+    has_unknown_outcomes = has_unknown_outcomes || history.intervals[i].outcome == Outcome::info;
   }
   const auto see = [&](std::uint32_t version) {
     const std::uint32_t writer = history.versions[version].writer;
@@ -544,7 +544,7 @@ void split_repeated_values(TransactionHistory& history, std::span<const std::uin
   RepeatSplitter(history, also_read, starts_as_nil).split();
 }
 
-bool begins_in_the_middle(std::span<const Operation> operations) {
+bool looks_like_excerpt(std::span<const Operation> operations) {
   constexpr std::int64_t max_events_before = 20;
   std::int64_t first = Operation::never;
   std::set<ProcessId> clients;
@@ -595,7 +595,7 @@ void TransactionHistory::complain(std::uint32_t transaction, std::string words) 
 
 TransactionHistory transaction_history(std::span<const Operation> operations, const Value& initial,
                                        bool starts_as_nil, bool has_real_time, bool is_excerpt) {
-  is_excerpt = is_excerpt || begins_in_the_middle(operations);
+  is_excerpt = is_excerpt || looks_like_excerpt(operations);
   TransactionReader reader(operations, initial, starts_as_nil, has_real_time, is_excerpt);
   TransactionHistory as_it_is = reader.read(operations);
   if (!reader.has_met_predicates()) return as_it_is;

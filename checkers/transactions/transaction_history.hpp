@@ -64,7 +64,7 @@ struct TransactionHistory {
     std::uint32_t other_reader = none;
   };
   // The process, interval and outcome of a transaction.
-  struct Life {
+  struct Interval {
     ProcessId process;
     std::int64_t begin;  // the event index of the invocation
     std::int64_t end;    // that of the completion, or Operation::never
@@ -73,7 +73,7 @@ struct TransactionHistory {
   // Something malformed in a transaction or its response, which prevents a complete check.
   struct Complaint {
     std::uint32_t transaction;
-    std::string words;
+    std::string message;
   };
 
   Kind kind = Kind::lists;
@@ -81,7 +81,7 @@ struct TransactionHistory {
   // The original operations, not owned. For a compact history they are absent until an anomaly has
   // to be explained.
   std::span<const Operation> operations;
-  std::vector<Life> lives;                    // one for each transaction
+  std::vector<Interval> intervals;            // one for each transaction
   std::vector<std::uint32_t> accesses_begin;  // offsets into `accesses`, plus the end
   std::vector<Access> accesses;               // in the order of the transaction
   std::vector<Version> versions;
@@ -102,7 +102,7 @@ struct TransactionHistory {
   // The operations with predicates rewritten as reads and writes; empty if there are no predicates.
   std::vector<Operation> plain_operations;
   // A row that a query is wrong about, whichever version it read.
-  struct Miss {
+  struct QueryError {
     enum class Kind {
       always_matches,  // the query omits it, although all of its versions match
       known_row,       // the query omits it, although its transaction wrote or read a match
@@ -112,13 +112,13 @@ struct TransactionHistory {
     Value key;
     Kind kind = Kind::always_matches;
   };
-  std::vector<Miss> misses;
+  std::vector<QueryError> misses;
   // A read of a list that does not start with its key's declared initial elements.
-  struct ForeignList {
+  struct ListWithoutInitial {
     std::uint32_t transaction;
     std::uint32_t version;  // stands for the whole list
   };
-  std::vector<ForeignList> foreign_lists;
+  std::vector<ListWithoutInitial> lists_without_initial;
   // A read of a register that may have seen one of several versions. Its version is `none`.
   struct OpenRead {
     std::uint32_t transaction;
@@ -132,7 +132,7 @@ struct TransactionHistory {
   // Records a malformed transaction. Beyond the first few, it only counts them.
   void complain(std::uint32_t transaction, std::string words);
 
-  std::uint32_t size() const { return static_cast<std::uint32_t>(lives.size()); }
+  std::uint32_t size() const { return static_cast<std::uint32_t>(intervals.size()); }
   std::span<const Access> accesses_of(std::uint32_t transaction) const {
     return {accesses.data() + accesses_begin[transaction],
             accesses_begin[transaction + 1] - accesses_begin[transaction]};
@@ -151,7 +151,7 @@ struct TransactionHistory {
   }
   bool has_order(std::uint32_t key) const { return keys[key].other_reader == none; }
   bool has_failed(std::uint32_t transaction) const {
-    return lives[transaction].outcome == Outcome::fail;
+    return intervals[transaction].outcome == Outcome::fail;
   }
 };
 
@@ -169,15 +169,15 @@ bool has_appends(std::span<const Operation> operations);
 TransactionHistory::Kind kind_of(std::span<const Operation> operations);
 // Returns whether there are operations of other names among the transactions, such as `trim`.
 // Malformed transactions do not count.
-bool has_others_between(std::span<const Operation> operations);
+bool has_non_transactions(std::span<const Operation> operations);
 
 // Returns whether the history seems to be an excerpt: its first event has a far higher index than
 // its clients and a nemesis can explain.
-bool begins_in_the_middle(std::span<const Operation> operations);
+bool looks_like_excerpt(std::span<const Operation> operations);
 
 // Sets `is_committed`, and `is_last` of each version. `also_read` holds the versions that were read
 // in lists that fit no order.
-void settle_commits(TransactionHistory& history, std::span<const std::uint32_t> also_read);
+void mark_committed(TransactionHistory& history, std::span<const std::uint32_t> also_read);
 
 // Converts operations to a TransactionHistory. `initial` is nil or a map of the keys' initial
 // values; anything else throws std::invalid_argument. Both arguments must outlive the result.

@@ -71,7 +71,7 @@ VersionOrders::VersionOrders(const TransactionHistory& history,
   }
 }
 
-std::uint32_t VersionOrders::place_of(const TransactionHistory::Access& read) const {
+std::uint32_t VersionOrders::observed_prefix(const TransactionHistory::Access& read) const {
   if (read.version == TransactionHistory::none || !history_.has_order(read.key)) {
     return TransactionHistory::none;
   }

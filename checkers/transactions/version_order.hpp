@@ -39,12 +39,12 @@ class VersionOrders {
     return {chain_.data() + chain_begin_[key], chain_begin_[key + 1] - chain_begin_[key]};
   }
   // Returns the versions of a key that follow its chain in an unknown order.
-  std::span<const std::uint32_t> open_of(std::uint32_t key) const {
+  std::span<const std::uint32_t> unordered_of(std::uint32_t key) const {
     return {open_.data() + open_begin_[key], open_begin_[key + 1] - open_begin_[key]};
   }
   // Returns the length of the prefix of the chain that a read observed; `none` if its version is
   // unknown or open.
-  std::uint32_t place_of(const TransactionHistory::Access& read) const;
+  std::uint32_t observed_prefix(const TransactionHistory::Access& read) const;
   // Returns a version's index in its chain; `none` if it is open or does not count.
   std::uint32_t position_of(std::uint32_t version) const { return position_[version]; }
 

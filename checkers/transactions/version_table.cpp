@@ -11,7 +11,7 @@ namespace faultrig {
 
 constexpr std::size_t min_slots = 64;
 
-std::uint32_t& KeyNumbers::place_of(const Value& name) {
+std::uint32_t& KeyNumbers::slot_for(const Value& name) {
   const bool is_small = name.is_integer() && name.as_integer() >= 0 &&
                         name.as_integer() < static_cast<std::int64_t>(max_small);
   if (!is_small) return others_[name];
@@ -21,7 +21,7 @@ std::uint32_t& KeyNumbers::place_of(const Value& name) {
 }
 
 std::uint32_t KeyNumbers::number_of(const Value& key) {
-  std::uint32_t& place = key.is_integer() ? place_of(key) : place_of(key_name(key));
+  std::uint32_t& place = key.is_integer() ? slot_for(key) : slot_for(canonical_key(key));
   if (place == 0) place = ++next_;
   return place - 1;
 }

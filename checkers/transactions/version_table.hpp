@@ -20,7 +20,7 @@ class KeyNumbers {
 
  private:
   static constexpr std::size_t max_small = std::size_t{1} << 22;
-  std::uint32_t& place_of(const Value& name);
+  std::uint32_t& slot_for(const Value& name);
 
   std::vector<std::uint32_t> small_;  // for each small integer key, its number plus 1, or 0
   std::unordered_map<Value, std::uint32_t> others_;

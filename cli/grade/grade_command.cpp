@@ -82,12 +82,12 @@ void print_items(const Grade& grade) {
   if (!grade.refusal.empty()) fmt::print("\n{}", visible(grade.refusal));
   for (const ItemGrade& item : grade.items) {
     const std::string points = item.is_graded() ? std::to_string(item.points()) : "?";
-    fmt::print("\n{:>3} of {:<3} {}\n", points, item.most, visible(item.title));
+    fmt::print("\n{:>3} of {:<3} {}\n", points, item.max_points, visible(item.title));
     const bool was_said =
-        !grade.refusal.empty() && item.standing == ItemStanding::lost && !item.decided;
+        !grade.refusal.empty() && item.status == ItemStatus::lost && !item.override_points;
     if (!was_said) fmt::print("{}", visible(explanation_of(item)));
   }
-  for (const std::string& note : for_staff_of(grade))
+  for (const std::string& note : staff_notes_of(grade))
     fmt::print("\nfor staff: {}\n", visible(note));
 }
 
@@ -100,8 +100,8 @@ std::uint64_t seed_of(const std::string& text) {
 ExitCode code_of_grades(const std::vector<Grade>& grades) {
   for (const Grade& grade : grades) {
     for (const ItemGrade& item : grade.items) {
-      const bool is_open = item.standing == ItemStanding::unjudged ||
-                           (grade.is_complete && item.standing == ItemStanding::waiting);
+      const bool is_open = item.status == ItemStatus::ungraded ||
+                           (grade.is_complete && item.status == ItemStatus::waiting);
       if (is_open) return ExitCode::environment;
     }
   }
@@ -127,7 +127,7 @@ ExitCode show_refusal(const std::string& refusal) {
 // Adds what the scenario does, and which messages were late, to the stored reports of a failure.
 void explain_failure(const Runner& runner, const Trial& trial, const LabItem& item, bool is_quiet) {
   std::vector<std::string> sentences = late_messages(runner, trial.run);
-  if (std::string scenario = item.told_of(trial.request.seed); !scenario.empty()) {
+  if (std::string scenario = item.describe_schedule(trial.request.seed); !scenario.empty()) {
     std::ranges::replace(scenario, '\n', ' ');
     scenario.erase(scenario.find_last_not_of(' ') + 1);
     sentences.insert(sentences.begin(), "The scenario: " + scenario);
@@ -156,20 +156,20 @@ ExitCode show_simulation(ReadySimulation simulation, const Lab& lab, const LabIt
 }
 
 // Tests are shown on the system as it should be: there they must not fail.
-ExitCode show_tests(const Lab& lab, const LabItem& item, const ClassWork& work,
+ExitCode show_tests(const Lab& lab, const LabItem& item, const StudentSubmission& work,
                     const GradeFlags& flags) {
   const fs::path file = file_of_tests(lab, work.work);
   if (file.empty()) return show_refusal(fmt::format("There is no {}.\n", lab.tests->file));
-  return show_simulation(*ready_tests(lab, item, file).clean->experiment().simulation, lab, item,
-                         flags);
+  return show_simulation(*make_student_test_runners(lab, item, file).clean->experiment().simulation,
+                         lab, item, flags);
 }
 
-ExitCode show_program(const Lab& lab, const LabItem& item, const ClassWork& work,
+ExitCode show_program(const Lab& lab, const LabItem& item, const StudentSubmission& work,
                       const GradeFlags& flags) {
   const std::uint64_t seed = seed_of(*flags.seed);
   const fs::path folder =
       fs::absolute(flags.results_folder).lexically_normal() / work.name / "submission";
-  refuse_without_tools(lab, {work});
+  require_grading_tools(lab, {work});
   const fs::path copy = fs::weakly_canonical(folder), original = fs::weakly_canonical(work.work);
   if (copy.parent_path() == original || std::ranges::mismatch(copy, original).in1 == copy.end()) {
     throw UsageError(
@@ -178,22 +178,25 @@ ExitCode show_program(const Lab& lab, const LabItem& item, const ClassWork& work
   }
   fs::remove_all(folder);
   make_results_folder(folder);
-  const GroupFolder group = control_group_for(lab, flags.control_group, 1);
-  HandedIn in;
+  const CgroupFolder group = control_group_for(lab, flags.control_group, 1);
+  BuiltSubmission in;
   {
     const InterruptionDeadline interruption;
-    in = take_in(lab, work.work, folder, group ? group->string() : "");
+    in = build_submission(lab, work.work, folder, group ? group->string() : "");
     if (interruption.cancellation().is_requested()) return ExitCode::interrupted;
   }
-  if (!in.trouble.empty()) throw EnvironmentError("cannot run", work.name, 0, in.trouble);
-  if (!in.missing.empty()) throw EnvironmentError("cannot find", in.missing, 0, "install it");
+  if (!in.staff_problem.empty())
+    throw EnvironmentError("cannot run", work.name, 0, in.staff_problem);
+  if (!in.missing_tool.empty())
+    throw EnvironmentError("cannot find", in.missing_tool, 0, "install it");
   if (!in.refusal.empty()) return show_refusal(in.refusal);
   if (!in.has_threads) {
-    return show_simulation(*ready_item(item, in.manifest).of(seed).experiment().simulation, lab,
-                           item, flags);
+    return show_simulation(
+        *make_item_runners(item, in.manifest).for_seed(seed).experiment().simulation, lab, item,
+        flags);
   }
   const fs::path output = folder / "output.txt";
-  const int code = ThreadedWork(lab, folder).run(item, seed, RunFlags().runs_folder, output);
+  const int code = ThreadedSubmission(lab, folder).run(item, seed, RunFlags().runs_folder, output);
   fmt::print("{}", read_file(output));
   return static_cast<ExitCode>(code);
 }
@@ -206,14 +209,14 @@ ExitCode show_run(const Lab& lab, const GradeFlags& flags) {
         "give one folder and one --item, as in the command printed for an invalid item");
   }
   const LabItem& item = find_item(lab, flags.items[0]);
-  const ClassWork work = name_work(flags.work).front();
+  const StudentSubmission work = name_submissions(flags.work).front();
   return lab.tests ? show_tests(lab, item, work, flags) : show_program(lab, item, work, flags);
 }
 
 // An old or broken file is no reason to stop: its work is graded again.
 std::optional<Grade> grade_of_before(const GradeFlags& flags, const std::string& submission) {
   const fs::path file = fs::path(flags.results_folder) / submission / "grade.json";
-  if (flags.anew || !fs::exists(file)) return std::nullopt;
+  if (flags.ignores_cache || !fs::exists(file)) return std::nullopt;
   try {
     return read_grade_json(read_file(file), file.string());
   } catch (const UsageError&) {
@@ -243,14 +246,16 @@ class ClassProgress {
 };
 
 // The file may also have decisions on submissions of earlier commands.
-std::vector<StaffDecision> find_decisions(const Lab& lab, const std::vector<ClassWork>& works,
+std::vector<StaffDecision> find_decisions(const Lab& lab,
+                                          const std::vector<StudentSubmission>& works,
                                           const fs::path& results) {
   const fs::path file = decisions_file(lab, results);
   if (!fs::exists(file)) return {};
   std::vector<StaffDecision> decisions = read_decisions(read_file(file), file.string(), lab);
   for (const StaffDecision& decision : decisions) {
-    const bool is_known = std::ranges::count(works, decision.submission, &ClassWork::name) > 0 ||
-                          fs::exists(results / decision.submission / "grade.json");
+    const bool is_known =
+        std::ranges::count(works, decision.submission, &StudentSubmission::name) > 0 ||
+        fs::exists(results / decision.submission / "grade.json");
     if (is_known) continue;
     fmt::print(stderr, "warning: {} names the submission `{}`, which has not been graded here\n",
                file.string(), visible_line(decision.submission));
@@ -266,12 +271,13 @@ void print_how_to_decide(const std::vector<Grade>& grades, const fs::path& file)
     fmt::print(
         "\nStaff can settle an ungraded item by adding this to {} and grading again:\n"
         "  [[decision]]\n  submission = {}\n  item = \"{}\"\n  points = N  # 0 to {}\n",
-        file.string(), visible_line(toml_value(Value(grade.submission))), item->id, item->most);
+        file.string(), visible_line(toml_value(Value(grade.submission))), item->id,
+        item->max_points);
     return;
   }
 }
 
-ClassGrades grade_and_report(const Lab& lab, const std::vector<ClassWork>& works,
+ClassGrades grade_and_report(const Lab& lab, const std::vector<StudentSubmission>& works,
                              const GradeFlags& flags) {
   const std::vector<StaffDecision> decisions = find_decisions(lab, works, flags.results_folder);
   const Interruption signals;
@@ -303,7 +309,7 @@ constexpr const char* secret_help = "Derive the hidden seeds from the secret in 
 constexpr const char* lab_help = "A bundled lab, or a folder that contains lab.toml";
 
 ExitCode grade_or_work(const GradeFlags& flags) {
-  return flags.worker.empty() ? grade_command(flags) : grade_one(flags);
+  return flags.worker.empty() ? grade_command(flags) : grade_worker_command(flags);
 }
 
 void add_grade(CLI::App& app, SelectedCommand& command) {
@@ -330,7 +336,7 @@ void add_grade(CLI::App& app, SelectedCommand& command) {
       "Write a JUnit report with one test suite per submission");
   add(grade, "--csv", flags.csv, "FILE", "Write the points as CSV");
   add(grade, "--html", flags.html, "FILE", "Write an HTML report for the whole class");
-  grade->add_flag("--rerun,--anew", flags.anew,
+  grade->add_flag("--rerun,--anew", flags.ignores_cache,
                   "Grade submissions again even if they have not changed");
   grade->add_flag("--live", flags.live, live_help);
   grade->add_flag("--quiet", flags.quiet, "Print only one line per submission");
@@ -378,12 +384,12 @@ const SimulatedTarget* guarded_program(const TargetManifest& manifest) {
   return guarded_target(live::stepped_target(manifest));
 }
 
-int exit_code_of_work(const Lab& lab, const WorkerOrder& order) {
+int exit_code_of_work(const Lab& lab, const GradingJob& order) {
   try {
-    grade_work(lab, order);
+    grade_submission(lab, order);
     return static_cast<int>(ExitCode::valid);
   } catch (const std::bad_alloc&) {
-    fmt::print(stderr, "faultrig: {}\n", words_of_no_memory());
+    fmt::print(stderr, "faultrig: {}\n", out_of_memory_message());
     return flooded_worker_exit;
   }
 }
@@ -397,7 +403,7 @@ ExitCode grade_command(const GradeFlags& flags) {
   derive_hidden_seeds(lab, flags.secret);
   if (!flags.seeds) warn_of_public_seeds(lab);
   if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", max_lab_seeds).all();
-  const std::vector<ClassWork> works = name_work(flags.work);
+  const std::vector<StudentSubmission> works = name_submissions(flags.work);
   if (!flags.gradescope.empty() && works.size() != 1) {
     throw UsageError("--gradescope needs a single submission",
                      "each submission already gets its own results.json in the results folder");
@@ -412,7 +418,7 @@ ExitCode grade_command(const GradeFlags& flags) {
                "a submission's total memory\n");
   }
   // Gradescope shows its results to the student, who has to hear why there are none.
-  if (!lab.tests && flags.gradescope.empty()) refuse_without_tools(lab, works);
+  if (!lab.tests && flags.gradescope.empty()) require_grading_tools(lab, works);
   const ClassGrades result = grade_and_report(lab, works, flags);
   write_class_reports(flags, result.grades);
   if (!flags.quiet && result.grades.size() == 1) print_items(result.grades.front());
@@ -431,14 +437,14 @@ void add_grade_commands(CLI::App& app, SelectedCommand& command) {
   add_lab(app, command);
 }
 
-ExitCode grade_one(const GradeFlags& flags) {
+ExitCode grade_worker_command(const GradeFlags& flags) {
   const MemoryLimit limit(max_memory);  // a VM gets more
   live::adopt_orphans();
   find_program_target = guarded_program;
   Lab lab = find_lab(flags.lab);
   lab.is_live = flags.live;
   derive_hidden_seeds(lab, flags.secret);
-  WorkerOrder order;
+  GradingJob order;
   if (flags.seeds) {
     order.lab_seeds =
         std::exchange(lab.seeds, read_seed_range(*flags.seeds, "--seeds", max_lab_seeds).all());
@@ -451,7 +457,7 @@ ExitCode grade_one(const GradeFlags& flags) {
   order.control_group = flags.control_group;
   const int code = exit_code_of_work(lab, order);
   std::fflush(nullptr);
-  live::end_all_children();
+  live::kill_all_children();
   ::_exit(code);  // the pools of programs would wait for theirs
 }
 

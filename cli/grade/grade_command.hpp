@@ -30,9 +30,9 @@ struct GradeFlags {
   std::string control_group;
   std::string secret;  // a file from which the hidden seeds derive; may be empty
   bool quiet = false;
-  bool anew = false;   // ignore cached grades
-  bool live = false;   // run multithreaded submissions on the host instead of in a VM
-  std::string worker;  // set only in a worker process: the grade.json that it updates
+  bool ignores_cache = false;  // ignore cached grades
+  bool live = false;           // run multithreaded submissions on the host instead of in a VM
+  std::string worker;          // set only in a worker process: the grade.json that it updates
   bool worker_counts_cpu_time = false;
 };
 
@@ -52,7 +52,7 @@ struct LabFlags {
 
 ExitCode grade_command(const GradeFlags& flags);
 // The entry point of a worker process, which grades one submission for `grade_command`.
-ExitCode grade_one(const GradeFlags& flags);
+ExitCode grade_worker_command(const GradeFlags& flags);
 ExitCode lab_check_command(const LabFlags& flags);
 ExitCode lab_package_command(const LabFlags& flags);
 

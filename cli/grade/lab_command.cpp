@@ -27,8 +27,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::vector<WorkFile> files_of_solution(const fs::path& folder) {
-  std::vector<WorkFile> files;
+std::vector<SolutionFile> files_of_solution(const fs::path& folder) {
+  std::vector<SolutionFile> files;
   for (const auto& entry : fs::recursive_directory_iterator(folder)) {
     // pip compiles the Python files that it installs.
     if (!entry.is_regular_file() || entry.path().extension() == ".pyc") continue;
@@ -38,9 +38,10 @@ std::vector<WorkFile> files_of_solution(const fs::path& folder) {
 }
 
 // Each in a folder of its own, as students hand theirs in.
-std::vector<ClassWork> write_solutions(const Lab& lab, const std::vector<LabSolution>& solutions,
-                                       const fs::path& to) {
-  std::vector<ClassWork> works;
+std::vector<StudentSubmission> write_solutions(const Lab& lab,
+                                               const std::vector<LabSolution>& solutions,
+                                               const fs::path& to) {
+  std::vector<StudentSubmission> works;
   for (const LabSolution& solution : solutions) {
     const fs::path from = (fs::path(lab.folder) / "solutions" / solution.folder).lexically_normal();
     if (!fs::is_directory(from)) {
@@ -50,7 +51,7 @@ std::vector<ClassWork> write_solutions(const Lab& lab, const std::vector<LabSolu
     }
     const fs::path folder = to / solution.name;
     fs::remove_all(folder);
-    for (const WorkFile& one : changed_files(solution, files_of_solution(from))) {
+    for (const SolutionFile& one : changed_files(solution, files_of_solution(from))) {
       fs::create_directories((folder / one.name).parent_path());
       write_file(folder / one.name, one.text);
     }
@@ -79,7 +80,7 @@ void keep_named(const std::vector<std::string>& names, std::vector<LabSolution>&
 class LabCheck {
  public:
   LabCheck(const LabFlags& flags, const Lab& lab, const std::vector<LabSolution>& solutions,
-           const std::vector<ClassWork>& works)
+           const std::vector<StudentSubmission>& works)
       : flags_(flags), lab_(lab), solutions_(solutions), works_(works), grades_(works.size()) {
     if (flags.seeds) seeds_ = read_seed_range(*flags.seeds, "--seeds", max_lab_seeds).count();
   }
@@ -109,11 +110,11 @@ class LabCheck {
     for (std::size_t i = 0; i < solutions_.size(); ++i) {
       for (const ItemGrade& item : grades_[i].items) {
         const bool is_decided =
-            is_right(i) ? item.standing == ItemStanding::lost
+            is_right(i) ? item.status == ItemStatus::lost
                         : item.is_graded() || !strings::is_among(item.id, solutions_[i].loses);
-        if (is_decided || item.seeds >= item.asked) continue;
+        if (is_decided || item.seeds >= item.planned_seeds) continue;
         lines.push_back(fmt::format("item `{}` was checked with {} of {} seeds for `{}`: {}",
-                                    item.id, item.seeds, item.asked, solutions_[i].name,
+                                    item.id, item.seeds, item.planned_seeds, solutions_[i].name,
                                     fmt::join(item.for_staff, "; ")));
       }
     }
@@ -138,7 +139,7 @@ class LabCheck {
 
   // What it passed before that tells nothing any more. False when it has lost nothing.
   static bool keep_lost(Grade& grade) {
-    const auto is_lost = [](const ItemGrade& item) { return item.standing == ItemStanding::lost; };
+    const auto is_lost = [](const ItemGrade& item) { return item.status == ItemStatus::lost; };
     if (std::none_of(grade.items.begin(), grade.items.end(), is_lost)) return false;
     std::erase_if(grade.items, std::not_fn(is_lost));
     return true;
@@ -153,7 +154,7 @@ class LabCheck {
     grading.time = flags_.time.value_or("24h");
     grading.jobs = flags_.jobs;
     grading.live = flags_.live;
-    std::vector<ClassWork> works;
+    std::vector<StudentSubmission> works;
     for (const std::size_t i : chosen) {
       works.push_back(works_[i]);
       works.back().items.clear();
@@ -179,10 +180,10 @@ class LabCheck {
   // Thousands of seeds take hours.
   void print_new_items(const Grade& grade) {
     for (const ItemGrade& item : grade.items) {
-      if (item.standing == ItemStanding::waiting) continue;
+      if (item.status == ItemStatus::waiting) continue;
       if (!said_.insert(grade.submission + " " + item.id).second) continue;
       const std::string_view word =
-          item.standing == ItemStanding::unjudged ? "ungraded" : to_string(item.standing);
+          item.status == ItemStatus::ungraded ? "ungraded" : to_string(item.status);
       fmt::print("{:<24} {} {}: {}\n", grade.submission, word, item.id, item.reason);
       std::fflush(stdout);
     }
@@ -191,7 +192,7 @@ class LabCheck {
   const LabFlags& flags_;
   const Lab& lab_;
   const std::vector<LabSolution>& solutions_;
-  const std::vector<ClassWork>& works_;
+  const std::vector<StudentSubmission>& works_;
   std::vector<Grade> grades_;
   std::size_t seeds_ = lab_.seeds.size();
   std::set<std::string> said_;
@@ -213,11 +214,11 @@ ExitCode lab_check_command(const LabFlags& flags) {
   keep_named(flags.solutions, solutions);
   const fs::path folder = fs::path(flags.results_folder) / ("check-" + lab.name);
   const auto works = write_solutions(lab, solutions, folder);
-  if (!lab.tests) refuse_without_tools(lab, works);
+  if (!lab.tests) require_grading_tools(lab, works);
   LabCheck check(flags, lab, solutions, works);
   if (!check.run()) return ExitCode::interrupted;
-  fmt::print("\n{}", worth_of_items(solutions, check.grades()));
-  const std::vector<std::string> faults = faults_of_lab(solutions, check.grades());
+  fmt::print("\n{}", item_coverage_table(solutions, check.grades()));
+  const std::vector<std::string> faults = lab_defects(solutions, check.grades());
   const std::vector<std::string> not_tried = check.not_tried();
   for (const auto* lines : {&faults, &not_tried}) {
     for (const std::string& line : *lines) fmt::print("\n{}\n", line);
@@ -241,7 +242,7 @@ ExitCode lab_package_command(const LabFlags& flags) {
   write_file(file, content);
   fmt::print("{} ({:.1f} MB)\n", file, static_cast<double>(content.size()) / 1e6);
   if (flags.for_students) return ExitCode::valid;
-  for (const UngradedWork& work : work_without_language(lab)) {
+  for (const UngradableProgram& work : ungradable_programs(lab)) {
     fmt::print("  {} will not be graded on Gradescope: none of the lab's packages provides `{}`\n",
                work.file, work.program);
   }

@@ -31,7 +31,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::vector<std::string> words_of_worker(const GradeFlags& flags, const WorkerOrder& order) {
+std::vector<std::string> words_of_worker(const GradeFlags& flags, const GradingJob& order) {
   std::vector<std::string> command = {(programs_folder() / "faultrig").string(),
                                       "grade",
                                       flags.lab,
@@ -67,21 +67,21 @@ ClassOptions class_options(const GradeFlags& flags, const Lab& lab, const Interr
   options.make_group = [&lab, above = flags.control_group](unsigned runs_at_once) {
     return control_group_for(lab, above, runs_at_once);
   };
-  options.command_of_worker = [flags](const WorkerOrder& order) {
+  options.command_of_worker = [flags](const GradingJob& order) {
     return words_of_worker(flags, order);
   };
   return options;
 }
 
-void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works) {
+void require_grading_tools(const Lab& lab, const std::vector<StudentSubmission>& works) {
   const fs::path helper = programs_folder() / confining_program;
   if (::access(helper.c_str(), X_OK) != 0) {
     throw EnvironmentError("cannot grade without", helper.string(), errno,
                            std::string(live::own_programs_remedy));
   }
   std::map<std::string, std::vector<std::string>> needed_by;
-  for (const ClassWork& work : works) {
-    const std::string program = missing_for(lab, work.work);
+  for (const StudentSubmission& work : works) {
+    const std::string program = missing_tool_for(lab, work.work);
     if (!program.empty()) needed_by[program].push_back(visible_line(work.name));
   }
   if (needed_by.empty()) return;
@@ -94,13 +94,13 @@ void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works) {
                                 count > names.size() ? " ..." : ""));
   }
   const std::string remedy =
-      needed_by.contains(missing_machines) ? what_machines_lack() : "install it";
+      needed_by.contains(missing_vm_backend) ? why_vms_cannot_start() : "install it";
   throw EnvironmentError("cannot grade, because this host is missing",
                          fmt::format("{}", fmt::join(lines, "; ")), 0,
                          remedy + ", then grade again; no submission was graded");
 }
 
-GroupFolder control_group_for(const Lab& lab, const std::string& above, unsigned at_once) {
+CgroupFolder control_group_for(const Lab& lab, const std::string& above, unsigned at_once) {
   if (above.empty()) return nullptr;
   const auto group =
       std::make_shared<const live::ControlGroup>(fs::absolute(above), memory_mb_for(lab, at_once));

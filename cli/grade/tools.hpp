@@ -18,11 +18,11 @@ ClassOptions class_options(const GradeFlags& flags, const Lab& lab, const Interr
 
 // Throws EnvironmentError, naming the missing tools, unless this host can grade every submission.
 // Grading only a part of a class would be unfair.
-void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works);
+void require_grading_tools(const Lab& lab, const std::vector<StudentSubmission>& works);
 
 // Creates a cgroup below `above` for a submission with `at_once` parallel runs. Returns nullptr if
 // `above` is empty. Throws EnvironmentError.
-GroupFolder control_group_for(const Lab& lab, const std::string& above, unsigned at_once);
+CgroupFolder control_group_for(const Lab& lab, const std::string& above, unsigned at_once);
 
 // Replaces each hidden seed with one that is derived from the course's secret and selects the same
 // schedule, because a shipped lab's hidden seeds are in every copy of faultrig. Knowing some of the

@@ -173,7 +173,7 @@ std::string faults_reference(const CLI::App& /*app*/) {
     for (const FaultDescription& fault : fault_catalog()) {
       if (fault.family_name() != family) continue;
       rows.push_back({"`" + fault.name + "`", markdown_text(fault.summary), when_chosen(fault),
-                      std::to_string(fault.fewest_nodes), parameter_words(fault)});
+                      std::to_string(fault.min_nodes), parameter_words(fault)});
     }
     page.heading(3, "`" + family + "`");
     page.table({"kind", "effect", "chosen", "min nodes", "strength (default)"}, rows);
@@ -193,7 +193,7 @@ std::vector<std::string> flag_row(const CLI::Option& option) {
     if (!option.get_lnames().empty()) name.insert(0, "-" + letter + ", ");
   }
   if (!option.get_positional() && option.get_items_expected_max() > 0) {
-    const std::string type = type_words(option);
+    const std::string type = value_placeholder(option);
     const bool lists_choices = type.starts_with('{');
     name += lists_choices ? " NAME" : " " + type;
     if (lists_choices) {

@@ -95,7 +95,8 @@ class SchemaWriter {
       const std::string more =
           key.default_text.empty() ? "" : " Default: " + key.default_text + ".";
       fields.emplace_back("description", key.summary + more);
-      if (more.empty() && !key.fallback.is_nil()) fields.emplace_back("default", key.fallback);
+      if (more.empty() && !key.default_value.is_nil())
+        fields.emplace_back("default", key.default_value);
       properties.emplace_back(shown, std::move(fields));
     }
     Value::Map fields = {

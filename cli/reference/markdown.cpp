@@ -102,7 +102,7 @@ std::string key_type_words(const Key& key, const std::string& plural = "") {
 std::string default_words(const Key& key) {
   if (key.is_required) return "required";
   if (!key.default_text.empty()) return key.default_text;
-  return key.fallback.is_nil() ? "" : "`" + key.fallback.to_string() + "`";
+  return key.default_value.is_nil() ? "" : "`" + key.default_value.to_string() + "`";
 }
 
 std::string meaning_of(const Key& key, const std::vector<Key>& siblings, const std::string& path) {

@@ -291,7 +291,7 @@ RunPlan merged_plan(const RunFlags& flags) {
   }
   apply_flags(plan, flags);
   if (plan.target.empty()) throw UsageError("the plan has no target", "add target = \"...\"");
-  understand_workload(plan);
+  translate_maelstrom_workload(plan);
   check_goals(plan);
   live::conceal_secrets(plan, {secrets_folder(), traits_of(plan.backend).runs_in_vm});
   return plan;

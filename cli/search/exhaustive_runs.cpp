@@ -123,8 +123,8 @@ ExitCode run_exhaustive(const RunFlags& asked) {
   const Experiment experiment = smallest_experiment(flags);
   const OrderBounds bounds{flags.exhaustive.crashes.value_or(kills_nodes(experiment.plan) ? 1 : 0),
                            flags.exhaustive.timers};
-  const SmallRun small = small_run(*experiment.simulation, flags.exhaustive.operations, bounds,
-                                   flags.seed.has_value());
+  const SmallRun small = make_small_run(*experiment.simulation, flags.exhaustive.operations, bounds,
+                                        flags.seed.has_value());
   print_small_run(small);
   const auto runner = make_simulation_runner(experiment_of(small.ready), output_options(flags));
   ExhaustiveStrategy strategy(*runner, bounds,

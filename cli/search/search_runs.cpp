@@ -87,7 +87,7 @@ void print_coverage(const SearchStrategy& search) {
                fresh * 100);
   }
   const char* title = "never";
-  for (const NeverSeen& never : search.sightings().never(max_never)) {
+  for (const CoverageGap& never : search.sightings().coverage_gaps(max_never)) {
     fmt::print("  {:<10} {}  (try {})\n", std::exchange(title, ""), shown(never.what),
                never.reached_by);
   }

@@ -100,7 +100,7 @@ void CrashList::add(Crash crash) {
   distinct.insert(later, std::move(crash));
 }
 
-void SdkAssertions::take(const std::string& node, std::string_view line, Time now) {
+void SdkAssertions::scan_line(const std::string& node, std::string_view line, Time now) {
   // When one process truncates the file under another, the next line follows a run of zero bytes.
   const std::size_t start = line.find('{');
   if (start == std::string_view::npos || line.find("antithesis_assert") == std::string_view::npos) {

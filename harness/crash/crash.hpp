@@ -66,7 +66,7 @@ inline constexpr const char* sdk_output_file = "assertions.jsonl";  // in the no
 class SdkAssertions {
  public:
   // Parses one line of a node's SDK output. Truncated lines and other records are ignored.
-  void take(const std::string& node, std::string_view line, Time now);
+  void scan_line(const std::string& node, std::string_view line, Time now);
   // Records that some of the node's output was skipped.
   void note_unread(const std::string& node) { unread_.insert(node); }
   bool has_failure() const { return !failed_.distinct.empty(); }

@@ -260,7 +260,7 @@ bool suggests_programming_error(std::string_view message) {
   });
 }
 
-void CrashScanner::take(std::string_view line, Time now) {
+void CrashScanner::scan_line(std::string_view line, Time now) {
   std::string storage;
   line = plain_log_line(line.substr(0, max_line_length), storage);
   line = without_group_margin(line);

@@ -53,7 +53,7 @@ class CrashScanner {
   static constexpr std::size_t max_line_length = 1'000;  // the rest of a line is ignored
 
   // Scans the next line of the log, given without its line break. `now` must never decrease.
-  void take(std::string_view line, Time now);
+  void scan_line(std::string_view line, Time now);
   // The reports so far, oldest first. The last one may still grow. The caller may remove any.
   std::deque<CrashReport>& reports() { return reports_; }
   const std::deque<CrashReport>& reports() const { return reports_; }

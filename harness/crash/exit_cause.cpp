@@ -238,7 +238,7 @@ std::optional<ExitStatus> parse_exit_status(std::string_view text) {
   return std::nullopt;
 }
 
-void ProcessLog::take(std::string_view line, Time now) {
+void ProcessLog::add_line(std::string_view line, Time now) {
   if (line.ends_with(cut_line_mark)) return;
   line = line.substr(0, CrashScanner::max_line_length);
   const bool is_from_wrapper =
@@ -248,7 +248,7 @@ void ProcessLog::take(std::string_view line, Time now) {
     wrapped_status_ = parse_exit_status(line);
     return;
   }
-  scanner_.take(line, now);
+  scanner_.scan_line(line, now);
   if (!line.empty() && !line.starts_with("faultrig: ")) recent_.push_back({now, std::string(line)});
   if (recent_.size() > max_recent_lines) recent_.pop_front();
   if (scanner_.reports().size() <= max_open_reports) return;
@@ -256,7 +256,7 @@ void ProcessLog::take(std::string_view line, Time now) {
   const CrashReport& oldest = scanner_.reports().front();
   const bool may_be_cause =
       oldest.severity != CrashReport::Severity::logged && oldest.last_seen + report_window >= now;
-  retire(may_be_cause ? 1 : 0);
+  record_as_traceback(may_be_cause ? 1 : 0);
 }
 
 Crash ProcessLog::crash_of(const CrashReport& report) const {
@@ -273,7 +273,7 @@ Crash ProcessLog::crash_of(const CrashReport& report) const {
   return crash;
 }
 
-void ProcessLog::retire(std::size_t index, const std::string& exit) {
+void ProcessLog::record_as_traceback(std::size_t index, const std::string& exit) {
   const auto report = scanner_.reports().begin() + static_cast<std::ptrdiff_t>(index);
   if (report->message.empty()) report->message = "A fatal signal ended one of the node's processes";
   Crash traceback = crash_of(*report);
@@ -300,7 +300,7 @@ std::vector<std::string> ProcessLog::find_exception(Time at) const {
 }
 
 void ProcessLog::flush() {
-  while (!scanner_.reports().empty()) retire(0);
+  while (!scanner_.reports().empty()) record_as_traceback(0);
 }
 
 std::vector<std::string> ProcessLog::last_lines(std::size_t count) const {
@@ -406,7 +406,8 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
   std::optional<CrashReport> report;
   if (status.signal == 0 || !meaning.empty()) report = take_cause(status, at);
   while (!scanner_.reports().empty()) {
-    retire(0, scanner_.reports().front().last_seen + report_window >= at ? status.text() : "");
+    record_as_traceback(
+        0, scanner_.reports().front().last_seen + report_window >= at ? status.text() : "");
   }
   const auto outcome = [&](ExitCause cause) { return Outcome{cause, status.text(), std::nullopt}; };
   const auto was_logged = [&](const auto& matches) {
@@ -415,7 +416,8 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
     });
   };
   const auto is_allowed = [&](const std::string& line) {
-    return std::ranges::any_of(allowed, [&](const LogExpression& one) { return one.is_in(line); });
+    return std::ranges::any_of(allowed,
+                               [&](const LogExpression& one) { return one.matches_line(line); });
   };
   // Whatever a program does after a write has failed, it may be the host's fault.
   if (faults.is_host_disk_full || (faults.uses_host_disk && was_logged(mentions_full_disk))) {

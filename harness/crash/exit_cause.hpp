@@ -65,7 +65,7 @@ class ProcessLog {
       : node_(std::move(node)), tracebacks_(&tracebacks) {}
 
   // Adds the next line of output.
-  void take(std::string_view line, Time now);
+  void add_line(std::string_view line, Time now);
   // Records all pending reports as tracebacks rather than crashes. Call it when the process was
   // killed or the run is over.
   void flush();
@@ -94,7 +94,7 @@ class ProcessLog {
   std::optional<CrashReport> take_cause(const ExitStatus& status, Time at);
   Crash crash_of(const CrashReport& report) const;
   // Moves a report that was not a crash from the scanner to `tracebacks_`.
-  void retire(std::size_t index, const std::string& exit = "");
+  void record_as_traceback(std::size_t index, const std::string& exit = "");
 
   std::string node_;
   CrashList* tracebacks_;

@@ -36,7 +36,7 @@ FaultDescription partition(std::string name, std::string summary) {
   fault.subject = FaultSubject::links;
   fault.summary = std::move(summary);
   fault.needs = {Capability::cut};
-  fault.fewest_nodes = 2;
+  fault.min_nodes = 2;
   fault.quorum = QuorumEffect::minority;
   fault.isolation = Isolation::whole;
   fault.phrases = {"", "been cut off", "been reconnected"};
@@ -46,7 +46,7 @@ FaultDescription partition(std::string name, std::string summary) {
 // One that leaves every node somebody to talk to.
 FaultDescription partial_partition(std::string name, std::string summary, std::size_t fewest) {
   FaultDescription fault = partition(std::move(name), std::move(summary));
-  fault.fewest_nodes = fewest;
+  fault.min_nodes = fewest;
   fault.isolation = Isolation::none;
   fault.phrases = {};
   return fault;
@@ -85,7 +85,7 @@ std::vector<FaultDescription> partitions() {
   named("partition-halves").quorum = QuorumEffect::half;
   named("partition-random-halves").quorum = QuorumEffect::half;
   named("partition-cut").use = FaultUse::scripted;
-  named("partition-cut").fewest_nodes = 1;
+  named("partition-cut").min_nodes = 1;
   named("partition-cut").isolation = Isolation::as_listed;
   return all;
 }
@@ -162,7 +162,7 @@ FaultDescription packet(std::string name, std::string summary,
   fault.subject = FaultSubject::links;
   fault.summary = std::move(summary);
   fault.needs = {need};
-  fault.fewest_nodes = 2;
+  fault.min_nodes = 2;
   fault.parameters = std::move(parameters);
   return fault;
 }
@@ -295,7 +295,7 @@ FaultDescription membership(std::string name, std::string summary, Targets targe
   fault.use = FaultUse::asked;
   fault.takes_targets = !targets.empty();
   fault.usual_targets = std::move(targets);
-  fault.fewest_nodes = 3;
+  fault.min_nodes = 3;
   fault.quorum = QuorumEffect::minority;
   return fault;
 }
@@ -369,7 +369,7 @@ std::vector<FaultDescription> between_services() {
   for (FaultDescription& fault : all) {
     fault.family = FaultFamily::link;
     fault.use = FaultUse::asked;
-    fault.fewest_nodes = 1;
+    fault.min_nodes = 1;
   }
   return all;
 }

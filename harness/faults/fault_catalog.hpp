@@ -110,7 +110,7 @@ struct FaultDescription {
   bool in_turn = false;       // it affects its targets one at a time, in steps
   // False if applying it to all nodes would be a plain outage, which random choice then avoids.
   bool may_strike_all = true;
-  std::size_t fewest_nodes = 1;  // the smallest cluster on which it has any effect
+  std::size_t min_nodes = 1;  // the smallest cluster on which it has any effect
   std::vector<FaultParameter> parameters = {};
   QuorumEffect quorum = QuorumEffect::none;
   bool holds_down = false;  // its targets are down while it is active, together or in turn

@@ -63,13 +63,13 @@ inline Message greeting_from(const std::string& name, const std::string& node) {
 inline constexpr const char* latency_variable = "FAULTRIG_LATENCY_MS";
 
 // What a host reports about its node, covering the time since the node last started.
-struct StateOfNode {
+struct NodeHostReport {
   std::int64_t life = 0;  // changes with every start of the node
   MessageCounts counts;
   std::vector<std::string> remarks;  // problems with the node's program
 };
 
-inline Message to_message(const std::string& node, const StateOfNode& state) {
+inline Message to_message(const std::string& node, const NodeHostReport& state) {
   return {
       node, runner_name,
       Value::map({{"type", node_state},
@@ -81,14 +81,14 @@ inline Message to_message(const std::string& node, const StateOfNode& state) {
 }
 
 // Parses a host's report. Returns nullopt for any other message.
-inline std::optional<StateOfNode> state_in(const Message& message) {
+inline std::optional<NodeHostReport> parse_host_report(const Message& message) {
   if (message.dest != runner_name || message.type() != node_state) return std::nullopt;
   const auto count = [&](const char* name) {
     return static_cast<std::uint64_t>(message.body.integer_or(name, 0));
   };
-  StateOfNode state{message.body.integer_or("life", 0),
-                    {count("nodes"), count("services"), count("clients")},
-                    {}};
+  NodeHostReport state{message.body.integer_or("life", 0),
+                       {count("nodes"), count("services"), count("clients")},
+                       {}};
   const Value* remarks = message.body.find("remarks");
   if (remarks == nullptr || !remarks->is_list()) return state;
   for (const Value& remark : remarks->as_list()) {

@@ -117,9 +117,9 @@ struct TracedNumber {
 };
 // A faster TraceEffect for events that have only a few integer fields. It does not allocate.
 struct NumbersEffect {
-  static constexpr std::size_t most = 4;
+  static constexpr std::size_t max_numbers = 4;
   std::string_view event;  // must be a string literal
-  std::array<TracedNumber, most> numbers;
+  std::array<TracedNumber, max_numbers> numbers;
   std::size_t count = 0;
 
   Value fields() const {
@@ -142,7 +142,7 @@ class Effects {
   void persist(DiskWrite write);
   void trace(std::string event, Value::Map fields);
   // Traces an event without allocating. `event` and the names must be string literals. Pass at most
-  // `NumbersEffect::most` numbers, sorted by name.
+  // `NumbersEffect::max_numbers` numbers, sorted by name.
   void trace_numbers(std::string_view event, std::initializer_list<TracedNumber> numbers);
   const std::vector<Effect>& all() const { return effects_; }
   std::vector<Effect>& all() { return effects_; }  // lets the driver move them out

@@ -48,7 +48,7 @@ class ClusterObserver {
     return "";
   }
   // Returns a node that lags behind another while they disagree, or "" if that is unknown.
-  virtual NodeName behind(std::span<const Node* const> nodes) const {
+  virtual NodeName lagging_node(std::span<const Node* const> nodes) const {
     (void)nodes;
     return "";
   }
@@ -142,7 +142,7 @@ SimulatedTarget simulated_target_of(std::string name,
 }
 
 // Thrown if a program cannot be simulated because it uses its own threads or clock.
-struct NotStepped : UsageError {
+struct NotSimulatableError : UsageError {
   using UsageError::UsageError;
 };
 

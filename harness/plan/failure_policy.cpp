@@ -33,7 +33,8 @@ std::vector<std::string> read_exit_patterns(const Options& crashes) {
   std::vector<std::string> patterns = crashes.texts("allow_patterns", {});
   for (const std::string& pattern : patterns) {
     try {
-      if (LogExpression(pattern).is_in("")) throw std::invalid_argument("it matches every line");
+      if (LogExpression(pattern).matches_line(""))
+        throw std::invalid_argument("it matches every line");
     } catch (const std::invalid_argument& error) {
       throw crashes.error("allow_patterns",
                           fmt::format("`{}` in `crashes.allow_patterns` is not a valid pattern: {}",
@@ -44,7 +45,7 @@ std::vector<std::string> read_exit_patterns(const Options& crashes) {
 }
 
 CatchUpSource read_catch_up(const DeclaredOptions& table, const TargetManifest& manifest) {
-  CatchUpSource source{read_expression(table, "log"), read_command(table, "command", manifest),
+  CatchUpSource source{read_regex_option(table, "log"), read_command(table, "command", manifest),
                        table.text("event", ""), table.text("field")};
   const int sources = (source.log.empty() ? 0 : 1) + (source.command.empty() ? 0 : 1) +
                       (source.event.empty() ? 0 : 1);

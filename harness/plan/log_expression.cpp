@@ -287,7 +287,9 @@ LogExpression::LogExpression(const std::string& text) {
   compiled_ = compiled;
 }
 
-bool LogExpression::is_in(std::string_view line) const { return compiled_->match(line).is_found; }
+bool LogExpression::matches_line(std::string_view line) const {
+  return compiled_->match(line).is_found;
+}
 
 std::optional<std::int64_t> LogExpression::number_in(std::string_view line,
                                                      std::int64_t otherwise) const {
@@ -299,7 +301,7 @@ std::optional<std::int64_t> LogExpression::number_in(std::string_view line,
   return number;
 }
 
-std::optional<std::int64_t> LogExpression::whole_number_in(std::string_view line) const {
+std::optional<std::int64_t> LogExpression::exact_integer_in(std::string_view line) const {
   const Compiled::Match match = compiled_->match(line);
   if (match.groups.empty()) return std::nullopt;
   return number_with_separators(match.groups[0].value_or(""), match.after_first_group);

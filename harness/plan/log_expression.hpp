@@ -25,12 +25,12 @@ class LogExpression {
   explicit LogExpression(const std::string& text);
 
   // Returns whether the expression matches anywhere in the line.
-  bool is_in(std::string_view line) const;
+  bool matches_line(std::string_view line) const;
   // Returns the number at the start of the first group, or nullopt if the line does not match.
   // Returns `otherwise` if there is no group, or it has no number.
   std::optional<std::int64_t> number_in(std::string_view line, std::int64_t otherwise) const;
   // Returns the first group if all of it is an integer. Commas may separate its thousands.
-  std::optional<std::int64_t> whole_number_in(std::string_view line) const;
+  std::optional<std::int64_t> exact_integer_in(std::string_view line) const;
   bool has_group() const;
   // Returns a map of the named groups that matched, with numeric text converted to numbers, or
   // nullopt if the line does not match.

@@ -79,7 +79,7 @@ void read_membership(const DeclaredOptions& options, TargetManifest& manifest) {
 // `groups` are the named groups that the pattern needs. A single one may be the first group.
 std::string read_status_pattern(const Options& roles, const char* name,
                                 const std::vector<std::string>& groups, const char* example) {
-  std::string text = read_expression(roles, name);
+  std::string text = read_regex_option(roles, name);
   if (text.empty() || (groups.size() == 1 && LogExpression(text).has_group())) return text;
   for (const std::string& group : groups) {
     if (text.find(fmt::format("(?<{}>", group)) != std::string::npos) continue;
@@ -310,14 +310,14 @@ void read_life(const TomlTable& root, TargetManifest& manifest) {
   const DeclaredOptions ready = plain_table(root, keys, "ready");
   manifest.ready_when_port_accepts = ready.boolean("tcp");
   manifest.ready_command = read_command(ready, "command", manifest);
-  manifest.ready_log = read_expression(ready, "log");
+  manifest.ready_log = read_regex_option(ready, "log");
   manifest.ready_within = read_length(ready, "within", manifest.ready_within);
   read_bootstrap(plain_table(root, keys, "bootstrap"), manifest);
   const DeclaredOptions roles = plain_table(root, keys, "roles");
   manifest.status = read_status_sources(roles, manifest);
   manifest.has_one_leader_per_term = roles.boolean("one_leader_per_term");
   manifest.leader_event = roles.text("leader", "");
-  manifest.leader_log = read_expression(roles, "leader_log");
+  manifest.leader_log = read_regex_option(roles, "leader_log");
   manifest.leader_command = read_command(roles, "leader_command", manifest);
   if (roles.boolean("one_leader_per_term", false) && manifest.leader_event.empty() &&
       manifest.leader_command.empty() &&
@@ -334,7 +334,7 @@ void read_life(const TomlTable& root, TargetManifest& manifest) {
   manifest.live_rules_place = root.options.place("live_rules");
   const Options& events = root.table("events").plain();
   for (const auto& [name, entry] : events.entries()) {
-    manifest.events[name] = read_expression(events, name.c_str());
+    manifest.events[name] = read_regex_option(events, name.c_str());
     manifest.event_places[name] = events.place(name);
   }
   read_membership(plain_table(root, keys, "membership"), manifest);
@@ -344,7 +344,7 @@ void read_life(const TomlTable& root, TargetManifest& manifest) {
 }
 
 // Here and not in manifest_words.cpp, which the static programs link without RE2.
-std::string read_expression(const Options& options, const char* name) {
+std::string read_regex_option(const Options& options, const char* name) {
   std::string text = options.text(name, "");
   try {
     [[maybe_unused]] const LogExpression compiles(text);

@@ -106,7 +106,8 @@ std::chrono::milliseconds read_length(const Options& options, const char* name,
 }
 
 std::chrono::milliseconds read_length(const DeclaredOptions& options, const char* name) {
-  return read_length(options, name, parse_duration(options.key(name).fallback.as_string(), name));
+  return read_length(options, name,
+                     parse_duration(options.key(name).default_value.as_string(), name));
 }
 
 std::vector<std::string> read_command(const Options& options, const char* name,

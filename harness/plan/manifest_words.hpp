@@ -31,7 +31,7 @@ std::string required_text(const Options& options, const char* name, const char* 
 std::vector<std::string> read_command(const Options& options, const char* name,
                                       const TargetManifest& manifest);
 // Reads a regular expression, and checks that it compiles.
-std::string read_expression(const Options& options, const char* name);
+std::string read_regex_option(const Options& options, const char* name);
 // Reads a duration with a unit, such as "30s".
 std::chrono::milliseconds read_length(const Options& options, const char* name,
                                       std::chrono::milliseconds fallback);

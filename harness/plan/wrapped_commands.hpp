@@ -32,8 +32,8 @@ inline std::vector<std::string> stdio_command(const std::vector<std::string>& ow
 }
 
 // Adds a flag for the adapter to a command that `stdio_command` returned.
-inline void tell_stdio(std::vector<std::string>& command, const std::string& flag,
-                       const std::string& value) {
+inline void add_stdio_flag(std::vector<std::string>& command, const std::string& flag,
+                           const std::string& value) {
   command.insert(std::find(command.begin(), command.end(), "--"), {flag, value});
 }
 
@@ -50,11 +50,11 @@ inline std::vector<std::string> behind_stdio(const std::vector<std::string>& com
 inline constexpr const char* confining_program = "faultrig_confine";
 // The environment variable that passes the sandbox a token that untrusted programs cannot guess. It
 // is removed before they run.
-inline constexpr const char* confinement_mark = "FAULTRIG_CONFINE_MARK";
+inline constexpr const char* confinement_token_variable = "FAULTRIG_CONFINE_MARK";
 // Returns the prefix that the sandbox prints on standard error if the host does not let it work,
 // which is not the untrusted program's fault. It includes the token, so that it cannot be forged.
-inline std::string confinement_refused() {
-  const char* mark = std::getenv(confinement_mark);
+inline std::string confinement_error_prefix() {
+  const char* mark = std::getenv(confinement_token_variable);
   const std::string who = "faultrig_confine";
   return (mark == nullptr ? who : who + "[" + mark + "]") + " cannot ";
 }

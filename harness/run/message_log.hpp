@@ -23,7 +23,7 @@
 
 namespace faultrig {
 
-struct SeenMessage {
+struct LoggedMessage {
   std::string from, to;         // a node or a client: "n1", "c7"
   Time sent{};                  // on the run's clock, as are all times here
   std::optional<Time> arrived;  // when it was first delivered; unset if it never was
@@ -32,7 +32,7 @@ struct SeenMessage {
 };
 
 // A line of a node's trace, or the end of its process.
-struct SeenMark {
+struct LoggedNodeEvent {
   Time at{};
   std::string node;
   std::string event;  // "raft.become_leader"
@@ -51,7 +51,7 @@ class MessageLog {
 
   // Adds a message and returns its number. Returns 0 if it was sent after `until`; `arrived` and
   // `lost` ignore that number.
-  Number sent(SeenMessage message) {
+  Number sent(LoggedMessage message) {
     if (message.sent > until_) return 0;
     if (messages_.size() >= limit_) {
       messages_.pop_front();
@@ -61,16 +61,16 @@ class MessageLog {
     return dropped_ + messages_.size();
   }
   void arrived(Number number, Time now) {
-    SeenMessage* message = find(number);
+    LoggedMessage* message = find(number);
     if (message == nullptr || message->arrived || now > until_) return;
     message->arrived = now;
     message->is_lost = false;  // a copy of it came through
   }
   void lost(Number number) {
-    SeenMessage* message = find(number);
+    LoggedMessage* message = find(number);
     if (message != nullptr && !message->arrived) message->is_lost = true;
   }
-  void mark(SeenMark mark) {
+  void mark(LoggedNodeEvent mark) {
     if (mark.at > until_) return;
     if (marks_.size() >= limit_) marks_.pop_front();
     marks_.push_back(std::move(mark));
@@ -78,23 +78,23 @@ class MessageLog {
 
   Time until() const { return until_; }
   // Returns the messages in the order in which they were sent.
-  const std::deque<SeenMessage>& messages() const { return messages_; }
-  const std::deque<SeenMark>& marks() const { return marks_; }
+  const std::deque<LoggedMessage>& messages() const { return messages_; }
+  const std::deque<LoggedNodeEvent>& marks() const { return marks_; }
 
   // Returns what a message or a trace event is about, in the terms that the target's violations
   // use, such as "term 3". The function may be empty.
   std::function<std::vector<std::string>(std::string_view type, const Value& body)> topics = {};
 
  private:
-  SeenMessage* find(Number number) {
+  LoggedMessage* find(Number number) {
     return number <= dropped_ ? nullptr : &messages_[number - dropped_ - 1];
   }
 
   Time until_;
   std::size_t limit_;
   Number dropped_ = 0;  // how many of the oldest messages were discarded
-  std::deque<SeenMessage> messages_;
-  std::deque<SeenMark> marks_;
+  std::deque<LoggedMessage> messages_;
+  std::deque<LoggedNodeEvent> marks_;
 };
 
 }  // namespace faultrig

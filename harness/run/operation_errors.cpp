@@ -10,12 +10,12 @@
 
 namespace faultrig {
 
-std::string_view error_word(std::string_view error) { return error.substr(0, error.find(':')); }
+std::string_view error_prefix(std::string_view error) { return error.substr(0, error.find(':')); }
 
 std::optional<TransportFailure> transport_failure_of(std::string_view error) {
   using enum TransportFailure;
   for (const TransportFailure failure : {not_sent, timed_out, broken}) {
-    if (error_word(error) == word_of(failure)) return failure;
+    if (error_prefix(error) == word_of(failure)) return failure;
   }
   return std::nullopt;
 }
@@ -24,7 +24,7 @@ bool is_refusal(std::string_view error) {
   if (const auto failure = transport_failure_of(error)) {
     return failure != TransportFailure::timed_out;
   }
-  const std::string_view word = error_word(error);
+  const std::string_view word = error_prefix(error);
   constexpr ErrorCode codes[] = {ErrorCode::node_not_found, ErrorCode::not_supported,
                                  ErrorCode::temporarily_unavailable, ErrorCode::malformed_request,
                                  ErrorCode::crash};
@@ -33,7 +33,7 @@ bool is_refusal(std::string_view error) {
   });
 }
 
-bool says_unavailable(std::string_view error) {
+bool is_unavailable_error(std::string_view error) {
   return strings::contains_any(
       error, {"LOADING", "READONLY", "CLUSTERDOWN", "MASTERDOWN", "MISCONF", "NOREPLICAS",
               "TRYAGAIN", "read-only", "the database system", "too many c", "Too many c"});
@@ -46,20 +46,20 @@ bool mentions_login(std::string_view error) {
 }
 
 bool is_unreadable_response(std::string_view error) {
-  return (error.starts_with("malformed") && error_word(error) != "malformed-request") ||
+  return (error.starts_with("malformed") && error_prefix(error) != "malformed-request") ||
          strings::contains_any(
              error, {": expected field `", ": expected one row", ": expected valid JSON"});
 }
 
 std::string_view error_for_users(std::string_view error) {
   const bool is_crash =
-      error_word(error) == error_name(static_cast<std::int64_t>(ErrorCode::crash));
+      error_prefix(error) == error_name(static_cast<std::int64_t>(ErrorCode::crash));
   return is_crash && http_status_in(error) != 0 ? error.substr(error.find("status")) : error;
 }
 
 int http_status_in(std::string_view error) {
   constexpr std::string_view prefix = ": status ";
-  error.remove_prefix(error_word(error).size());
+  error.remove_prefix(error_prefix(error).size());
   return error.starts_with(prefix) ? whole<int>(error.substr(prefix.size(), 3)).value_or(0) : 0;
 }
 

@@ -13,7 +13,7 @@ namespace faultrig {
 inline constexpr std::string_view cut_off_word = "cut off";
 
 // Returns the code that the error begins with, as a view into `error`.
-std::string_view error_word(std::string_view error);
+std::string_view error_prefix(std::string_view error);
 // Returns why no response arrived, or nothing if the error is not a transport failure.
 std::optional<TransportFailure> transport_failure_of(std::string_view error);
 // Returns whether the node did no work for the client: nothing was sent, the connection broke, or
@@ -21,7 +21,7 @@ std::optional<TransportFailure> transport_failure_of(std::string_view error);
 // refusals.
 bool is_refusal(std::string_view error);
 // Returns whether this is one of the errors with which Redis and SQL servers refuse all requests.
-bool says_unavailable(std::string_view error);
+bool is_unavailable_error(std::string_view error);
 // Returns whether the error mentions a session, a token or a login.
 bool mentions_login(std::string_view error);
 // Returns whether a response arrived, but was not what the client expects.

@@ -17,7 +17,7 @@ namespace {
 
 bool failed_with(const Event& event, std::initializer_list<ErrorCode> codes) {
   return event.error && std::ranges::any_of(codes, [&](ErrorCode code) {
-           return error_word(*event.error) == error_name(static_cast<std::int64_t>(code));
+           return error_prefix(*event.error) == error_name(static_cast<std::int64_t>(code));
          });
 }
 
@@ -62,7 +62,7 @@ void ProgressProbe::conclude(const CalmBefore& calm, RunRecord& run) const {
         "progress was not measured: the script sent no more requests that the healed majority "
         "could execute; keep `request` going, or set progress_ms = 0 in the plan");
   } else if (has_failed && calm.served_few()) {
-    run.warnings.push_back(CalmBefore::why_unjudged(run.plan.timeout));
+    run.warnings.push_back(CalmBefore::why_unchecked(run.plan.timeout));
   } else {
     run.progress = record_;
   }
@@ -83,7 +83,7 @@ void CalmBefore::see(const Event& event, const ClientCodec& codec) {
   }
 }
 
-std::string CalmBefore::why_unjudged(std::chrono::milliseconds timeout) {
+std::string CalmBefore::why_unchecked(std::chrono::milliseconds timeout) {
   return fmt::format(
       "progress cannot be checked: even before the first fault, most requests were refused or "
       "exceeded their timeout of {} ms; raise --timeout, unless the network is too slow for the "

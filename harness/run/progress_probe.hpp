@@ -26,7 +26,7 @@ class CalmBefore {
   // timeout.
   bool served_few() const { return unserved_ > 0 && unserved_ >= served_; }
   // Returns the warning that explains why progress is not checked in that case.
-  static std::string why_unjudged(std::chrono::milliseconds timeout);
+  static std::string why_unchecked(std::chrono::milliseconds timeout);
   // Returns a generator that repeats the first read-only request, or null if there was none.
   GeneratorPtr question() const;
 

@@ -39,7 +39,7 @@ std::string exception_in(const std::filesystem::path& log) {
   if (lines.size() <= excerpt_lines) return "";
   CrashList unused;
   ProcessLog process("", unused);
-  for (const std::string& line : lines) process.take(line, {});
+  for (const std::string& line : lines) process.add_line(line, {});
   const std::vector<std::string> exception = process.find_exception({});
   return exception.empty() ? "" : fmt::format("it logged: {}", fmt::join(exception, " | "));
 }
@@ -51,7 +51,7 @@ std::string setup_error(const std::filesystem::path& log) {
   constexpr std::size_t max_length = 400;
   std::string last, error;
   for (const std::string& line : last_lines(log, searched_lines)) {
-    if (line == ends_setup) return "";
+    if (line == setup_end_line) return "";
     if (line.find("faultrig_agent: cannot set up the node") == 0 &&
         line.find(" ended with ") != std::string::npos) {
       return visible_line((error.empty() ? last : error).substr(0, max_length));
@@ -106,12 +106,12 @@ bool is_setting_up(const Cluster& cluster, const RunFolder* folder) {
            const auto log = folder->file(fmt::format("nodes/{}/log.txt", node));
            if (!std::filesystem::exists(log)) return false;
            const std::string text = read_file(log);
-           return text.find(begins_setup) != std::string::npos &&
-                  text.find(ends_setup) == std::string::npos;
+           return text.find(setup_begin_line) != std::string::npos &&
+                  text.find(setup_end_line) == std::string::npos;
          });
 }
 
-void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder) {
+void throw_if_node_exited(Cluster& cluster, const RunFolder* folder) {
   for (const NodeName& node : cluster.nodes()) {
     const std::string why = why_down(cluster, node);
     if (why.empty()) continue;
@@ -130,15 +130,15 @@ void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder) {
   }
 }
 
-void refuse_silent_node(const AwaitedNode& awaited, std::chrono::milliseconds timeout,
-                        const RunFolder* folder) {
+void throw_node_not_ready(const AwaitedNode& awaited, std::chrono::milliseconds timeout,
+                          const RunFolder* folder) {
   refuse(awaited.node,
          fmt::format("{} {} within {} ms", awaited.node, awaited.what, timeout.count()),
          {awaited.last_failure}, folder);
 }
 
-void refuse_unready(Cluster& cluster, const Connectivity& measured,
-                    std::chrono::milliseconds timeout, const RunFolder* folder) {
+void throw_node_unreachable(Cluster& cluster, const Connectivity& measured,
+                            std::chrono::milliseconds timeout, const RunFolder* folder) {
   std::set<std::string> unready;
   for (const auto& pair : measured.broken) unready.insert(pair.to);
   const std::string node = unready.empty() ? cluster.nodes().front() : *unready.begin();
@@ -169,7 +169,7 @@ bool await_ready(const RunPlan& plan, const RunParts& parts, const std::function
   bool sets_up = false;
   while (true) {
     const Connectivity measured = parts.cluster.probe(probe_patience(deadline, now()));
-    refuse_ended_nodes(parts.cluster, parts.folder);
+    throw_if_node_exited(parts.cluster, parts.folder);
     const std::optional<AwaitedNode> awaited =
         measured.whole() ? parts.observers.unready_node() : std::nullopt;
     if (measured.whole() && !awaited) return true;
@@ -177,8 +177,9 @@ bool await_ready(const RunPlan& plan, const RunParts& parts, const std::function
     const bool was_setting_up = sets_up;
     sets_up = is_setting_up(parts.cluster, parts.folder);
     if (sets_up || was_setting_up) deadline = now() + timeout;
-    if (awaited && now() >= deadline) refuse_silent_node(*awaited, plan.ready, parts.folder);
-    if (now() >= deadline) refuse_unready(parts.cluster, measured, plan.ready, parts.folder);
+    if (awaited && now() >= deadline) throw_node_not_ready(*awaited, plan.ready, parts.folder);
+    if (now() >= deadline)
+      throw_node_unreachable(parts.cluster, measured, plan.ready, parts.folder);
     if (!wait(between_probes)) return false;
   }
 }

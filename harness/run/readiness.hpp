@@ -23,8 +23,8 @@ std::string why_down(Cluster& cluster, const NodeName& node);
 bool warn_of_missing_nodes(Cluster& cluster, std::vector<std::string>& warnings);
 
 // The lines in a node's log that enclose the manifest's setup command.
-inline constexpr const char* begins_setup = "faultrig: setting up";
-inline constexpr const char* ends_setup = "faultrig: set up";
+inline constexpr const char* setup_begin_line = "faultrig: setting up";
+inline constexpr const char* setup_end_line = "faultrig: set up";
 // Returns whether the logs show that some node is still running its setup command. That command has
 // its own timeout, after which the node exits.
 bool is_setting_up(const Cluster& cluster, const RunFolder* folder);
@@ -45,15 +45,16 @@ struct UnreadyTarget : EnvironmentError {
 
 // Throws UnreadyTarget if a node has exited during startup. `folder` holds the logs and may be
 // null.
-void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder);
+void throw_if_node_exited(Cluster& cluster, const RunFolder* folder);
 
 // Throws UnreadyTarget for a node that was reachable, but did not report that it was ready.
-[[noreturn]] void refuse_silent_node(const AwaitedNode& awaited, std::chrono::milliseconds timeout,
-                                     const RunFolder* folder);
+[[noreturn]] void throw_node_not_ready(const AwaitedNode& awaited,
+                                       std::chrono::milliseconds timeout, const RunFolder* folder);
 
 // Throws UnreadyTarget for a node that could not be reached within `timeout`.
-[[noreturn]] void refuse_unready(Cluster& cluster, const Connectivity& measured,
-                                 std::chrono::milliseconds timeout, const RunFolder* folder);
+[[noreturn]] void throw_node_unreachable(Cluster& cluster, const Connectivity& measured,
+                                         std::chrono::milliseconds timeout,
+                                         const RunFolder* folder);
 
 // Waits until all nodes are reachable and ready. `wait` sleeps between probes. If it returns false
 // because the run was interrupted, so does this. Throws UnreadyTarget if a node exits or the time

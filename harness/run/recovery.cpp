@@ -38,7 +38,7 @@ std::string recovery_failure(const RecoveryRecord& recovery) {
 bool shows_service(const Event& event) {
   if (event.type != EventType::fail) return event.type == EventType::ok;
   if (!event.error) return true;
-  const std::string_view code = error_word(*event.error);
+  const std::string_view code = error_prefix(*event.error);
   return !is_refusal(*event.error) && !transport_failure_of(*event.error) && code != cut_off_word &&
          code != error_name(static_cast<std::int64_t>(ErrorCode::timeout));
 }

@@ -23,12 +23,12 @@ void Responsiveness::see(const Event& event, bool names_leader, bool is_before_f
   if (event.type == EventType::invoke || event.node.empty()) return;
   const std::string_view error = event.error ? *event.error : std::string_view();
   const auto failure = transport_failure_of(error);
-  if (error_word(error) == cut_off_word) return;
+  if (error_prefix(error) == cut_off_word) return;
   LastOutcomes& last = nodes_[event.node];
   if (!failure) last.response = event.time;
   if (names_leader) last.leader_hint = event.time;
   const bool is_forbidden = http_status_in(error) / 100 == 4 && !is_about_client(error);
-  const bool is_served = shows_service(event) && !says_unavailable(error) &&
+  const bool is_served = shows_service(event) && !is_unavailable_error(error) &&
                          (!is_forbidden || event.f == "acquire" || event.f == "release");
   if (is_before_faults && (names_leader || event.type == EventType::ok)) {
     last.served_before_faults = true;

@@ -17,7 +17,7 @@ namespace {
 bool is_heard_of(const Operation& operation) {
   if (operation.outcome == Outcome::ok) return true;
   if (!operation.error) return operation.outcome == Outcome::fail;
-  return !transport_failure_of(*operation.error) && error_word(*operation.error) != cut_off_word;
+  return !transport_failure_of(*operation.error) && error_prefix(*operation.error) != cut_off_word;
 }
 
 constexpr int max_failed_attempts = 3;
@@ -37,7 +37,7 @@ bool may_still_come(const std::string& word, const std::vector<FaultRecord>& fau
 
 }  // namespace
 
-bool may_change_something(const Operation& operation, const ClientCodec& codec) {
+bool may_change_state(const Operation& operation, const ClientCodec& codec) {
   Invocation invocation;
   invocation.f = operation.f;
   invocation.key = operation.key;
@@ -78,8 +78,8 @@ ServiceRecord measure_service(std::span<const Operation> operations,
   KnownNames nodes(service.nodes);
   for (const Operation& operation : operations) {
     const auto [kind, is_new] = kinds.entry(operation.f);
-    if (is_new) kind.updates = may_change_something(operation, codec);
-    NodeService& node = nodes.entry(operation.node).first;
+    if (is_new) kind.updates = may_change_state(operation, codec);
+    NodeResponseCounts& node = nodes.entry(operation.node).first;
     ++node.asked;
     if (is_heard_of(operation)) ++node.answered;
     if (!operation.complete_time) continue;
@@ -114,7 +114,7 @@ bool has_updates(const ServiceRecord& service) {
                      [](const auto& kind) { return kind.second.updates; });
 }
 
-static void list_fields(StoredFields& fields, KindService& kind) {
+static void list_fields(StoredFields& fields, OperationCounts& kind) {
   fields("updates", kind.updates);
   fields("ok", kind.ok);
   fields("after_first_fault", kind.after_first_fault);
@@ -122,7 +122,7 @@ static void list_fields(StoredFields& fields, KindService& kind) {
   fields("under_faults", kind.under_faults);
 }
 
-static void list_fields(StoredFields& fields, NodeService& node) {
+static void list_fields(StoredFields& fields, NodeResponseCounts& node) {
   fields("asked", node.asked);
   fields("answered", node.answered);
 }

@@ -20,27 +20,27 @@
 namespace faultrig {
 
 // The counts for one kind of operation.
-struct KindService {
+struct OperationCounts {
   bool updates = false;                 // operations of this kind may change the state
   std::uint64_t ok = 0;                 // successes
   std::uint64_t after_first_fault = 0;  // successes after the first fault was injected
   std::uint64_t under_faults = 0;       // successes while a fault was active
   // Definite negative responses after the first fault, such as a cas that found another value.
   std::uint64_t declined_after_first_fault = 0;
-  friend bool operator==(const KindService&, const KindService&) = default;
+  friend bool operator==(const OperationCounts&, const OperationCounts&) = default;
 };
 
 // How many requests were sent to one node, and how many got a response.
-struct NodeService {
+struct NodeResponseCounts {
   std::uint64_t asked = 0;
   std::uint64_t answered = 0;  // includes refusals, which also show that the node is alive
-  friend bool operator==(const NodeService&, const NodeService&) = default;
+  friend bool operator==(const NodeResponseCounts&, const NodeResponseCounts&) = default;
 };
 
 // How well the clients of a run were served, by kind of operation, by node and over time.
 struct ServiceRecord {
-  std::map<std::string, KindService> kinds;
-  std::map<std::string, NodeService> nodes;  // only nodes that got requests
+  std::map<std::string, OperationCounts> kinds;
+  std::map<std::string, NodeResponseCounts> nodes;  // only nodes that got requests
   // The length of the main phase in whole seconds, and the number of those in which an update
   // succeeded. If the workload has no updates, any operation counts.
   std::uint64_t seconds = 0;
@@ -72,7 +72,7 @@ inline constexpr std::string_view seconds_with_answer = "seconds with an answer"
 // Returns whether the operation succeeded or got a definite negative response. A refusal such as
 // "no leader" does not count.
 bool is_answered(const Operation& operation);
-bool may_change_something(const Operation& operation, const ClientCodec& codec);
+bool may_change_state(const Operation& operation, const ClientCodec& codec);
 bool has_updates(const ServiceRecord& service);
 std::uint64_t updates_under_faults(const ServiceRecord& service);  // counts only successful ones
 

@@ -39,7 +39,7 @@ enum class FailureKind {
 
 bool has_error_code(std::string_view error, std::initializer_list<ErrorCode> codes) {
   return std::ranges::any_of(codes, [&](ErrorCode code) {
-    return error_word(error) == error_name(static_cast<std::int64_t>(code));
+    return error_prefix(error) == error_name(static_cast<std::int64_t>(code));
   });
 }
 
@@ -133,7 +133,7 @@ std::string advice_on_error(const std::string& error, const std::string& operati
     return "Set `client.answer` to the field that holds the value, or remove it if the whole body "
            "is the value. A key that does not exist must give null in that field, or status 404.";
   }
-  if (is_http && error_word(error) == "malformed reply") {
+  if (is_http && error_prefix(error) == "malformed reply") {
     return "Set `client.answer` to the part of the response that the workload expects, such as "
            "\"orders.*.number\" for a list whose rows have {element} in that field.";
   }
@@ -141,7 +141,7 @@ std::string advice_on_error(const std::string& error, const std::string& operati
     return "If this redirect means success, as after a form, list its status in `client.done`. If "
            "the request has no effect, list it in `client.refusals`.";
   }
-  if (error_word(error) == "not-supported" || (operation == "cas" && says("unknown command"))) {
+  if (error_prefix(error) == "not-supported" || (operation == "cas" && says("unknown command"))) {
     return fmt::format("Add `unsupported = [\"{}\"]` at the top of the manifest.", operation);
   }
   if (says(std::strerror(ECONNREFUSED))) return "Check the port that the clients use.";
@@ -196,7 +196,7 @@ void SetupCheck::see(const Event& event, bool has_faults) {
     return;
   }
   const auto request = in_flight_.extract(event.process);
-  if (request.empty() || error_word(event.error.value_or("")) == cut_off_word) return;
+  if (request.empty() || error_prefix(event.error.value_or("")) == cut_off_word) return;
   unreadable_kind_ = is_unreadable_response(event.error.value_or("")) ? event.f : "";
   if (const int status = http_status_in(event.error.value_or("")); status != 0) {
     ends_forbidden_ = status == 403;

@@ -343,7 +343,7 @@ bool Supervisor::read_output(Node& node, std::uint64_t max_bytes) {
   if (!node.log_file || !node.sdk_file) return false;
   const Time now = clock_();
   node.sdk_file->read(max_sdk_bytes,
-                      [&](std::string_view line) { assertions_.take(node.name, line, now); });
+                      [&](std::string_view line) { assertions_.scan_line(node.name, line, now); });
   return node.log_file->read(max_bytes, [&](std::string_view line) { take_line(node, line); });
 }
 
@@ -351,7 +351,9 @@ bool Supervisor::read_output(Node& node, std::uint64_t max_bytes) {
 // whole file is read once more after the process is gone.
 void Supervisor::read_assertions_again(Node& node) {
   if (!node.sdk_file) return;
-  const auto take = [&](std::string_view line) { assertions_.take(node.name, line, clock_()); };
+  const auto take = [&](std::string_view line) {
+    assertions_.scan_line(node.name, line, clock_());
+  };
   node.sdk_file->rewind();
   node.sdk_file->read(max_sdk_bytes, take);
   node.sdk_file->finish_line(take);
@@ -372,7 +374,7 @@ void Supervisor::take_line(Node& node, std::string_view line) {
   }
   // systemd may restart a unit before its status shows the exit, but the journal always has it.
   const std::string how = runs_under_systemd_ ? exit_in_journal(line) : "";
-  if (how.empty()) return node.log.take(line, clock_());
+  if (how.empty()) return node.log.add_line(line, clock_());
   node.faults.uses_host_disk = !has_filled_disk_;
   ProcessLog::Outcome outcome =
       node.log.explain_exit(how, clock_(), node.faults, policy_, allowed_);
@@ -388,7 +390,7 @@ void Supervisor::explain_exit(Node& node) {
   if (node.log_file) node.log_file->finish_line([&](auto line) { take_line(node, line); });
   for (std::string_view rest = exit.status.output; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
-    node.log.take(line, exit.at);
+    node.log.add_line(line, exit.at);
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
   }
   const Duration lifetime = exit.at - node.started;

@@ -28,7 +28,7 @@ bool is_out_of_capacity(const Event& event) {
 bool refuses_every_update(const Event& event) {
   const std::string error = event.error.value_or("");
   constexpr int statuses[] = {400, 401, 403, 404, 405, 423, too_many_requests};
-  return says_unavailable(error) || std::ranges::count(statuses, http_status_in(error)) > 0;
+  return is_unavailable_error(error) || std::ranges::count(statuses, http_status_in(error)) > 0;
 }
 
 }  // namespace
@@ -72,7 +72,7 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
     refused_before_faults_.erase(event.node);
     awaited_kinds_.insert(event.f);
   } else if (period == Period::before_faults && !transport_failure_of(event.error.value_or("")) &&
-             (!shows_service(event) || says_unavailable(event.error.value_or("")))) {
+             (!shows_service(event) || is_unavailable_error(event.error.value_or("")))) {
     served_before_faults_.erase(event.node);  // it may have served only while it was the leader
     refused_before_faults_.insert(event.node);
   }

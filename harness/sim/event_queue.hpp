@@ -49,7 +49,7 @@ class EventQueue {
       for (; place > 0 && is_later(event, near_[place - 1]); --place)
         near_[place] = near_[place - 1];
       near_[place] = event;
-      if (near_.size() > max_near) put_off();
+      if (near_.size() > max_near) spill_to_heap();
     }
   }
   // Returns the next event, or nullptr if there is none. `add` and `take` invalidate the pointer.
@@ -66,7 +66,7 @@ class EventQueue {
       deadlines_.pop_front();
     } else {
       near_.pop_back();
-      if (near_.empty() && !far_.empty()) bring_near();
+      if (near_.empty() && !far_.empty()) refill_from_heap();
     }
     return taken;
   }
@@ -84,7 +84,7 @@ class EventQueue {
     return a.at != b.at ? a.at > b.at : a.order > b.order;
   }
   // Moves the later half of `near_` to `far_`.
-  void put_off() {
+  void spill_to_heap() {
     const auto half = near_.begin() + max_near / 2;
     for (auto at = near_.begin(); at != half; ++at) {
       far_.push_back(*at);
@@ -93,7 +93,7 @@ class EventQueue {
     near_.erase(near_.begin(), half);
   }
   // Refills the empty `near_` with the earliest events of `far_`.
-  void bring_near() {
+  void refill_from_heap() {
     while (!far_.empty() && near_.size() < max_near / 2) {
       std::pop_heap(far_.begin(), far_.end(), is_later);
       near_.push_back(far_.back());

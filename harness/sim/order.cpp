@@ -57,7 +57,7 @@ std::string to_text(const OrderStep& step) {
 }
 
 // Reads leniently, and takes what is written back the same.
-std::optional<OrderStep> order_step_from(std::string_view text) {
+std::optional<OrderStep> parse_order_step(std::string_view text) {
   std::string_view left = text;
   OrderStep step;
   step.crash_point = number_or_zero(cut_behind(", crash ", left));
@@ -102,7 +102,7 @@ std::optional<OrderSettings> read_order(const RunPlan& plan) {
     ++order.operations[static_cast<std::size_t>(i % plan.clients)];
   }
   for (const std::string& text : sim.texts("order", {})) {
-    const std::optional<OrderStep> step = order_step_from(text);
+    const std::optional<OrderStep> step = parse_order_step(text);
     if (!step) {
       throw sim.error("order", fmt::format("`{}` is not a valid step of an order", text),
                       "steps look like \"c0 asks\", \"n1 to n2\", \"n2 crashes\" and \"timer\"");
@@ -121,7 +121,7 @@ void write_order(std::span<const OrderStep> steps, RunPlan& plan) {
 std::optional<OrderStep> ListedOrder::choose(std::span<const OfferedStep> offered) {
   while (next_ < steps_.size()) {
     const OrderStep& step = steps_[next_++];
-    if (std::ranges::count(offered, step.whole(), &OfferedStep::step) > 0) return step;
+    if (std::ranges::count(offered, step.without_crash(), &OfferedStep::step) > 0) return step;
   }
   return offered.front().step;
 }

@@ -42,13 +42,13 @@ struct OrderStep {
   // Returns true for the steps that a run does not need in order to finish.
   bool is_optional() const { return kind == Kind::crash || kind == Kind::timer; }
   // Returns the same step without its crash point.
-  OrderStep whole() const { return {kind, from, to, number, 0}; }
+  OrderStep without_crash() const { return {kind, from, to, number, 0}; }
   friend bool operator==(const OrderStep&, const OrderStep&) = default;
 };
 
 std::string to_text(const OrderStep& step);
 // Parses the output of `to_text`. Returns nullopt for any other text.
-std::optional<OrderStep> order_step_from(std::string_view text);
+std::optional<OrderStep> parse_order_step(std::string_view text);
 
 // A step that could be taken next.
 struct OfferedStep {

@@ -19,26 +19,26 @@ constexpr std::size_t max_reported = 4;
 
 // A client that never pauses gets an answer in a tenth of a millisecond at best, and what it asked
 // for may be told by everybody to everybody. A node that was stopped finds all that at once.
-Runaway::Runaway(std::size_t nodes, std::size_t clients)
-    : at_once_(50'000 + 1'000 * std::uint64_t{nodes} + 10'000 * std::uint64_t{clients}),
-      a_second_(20'000 * std::uint64_t{nodes * nodes + 10} * (clients + 10)),
-      next_look_(at_once_) {}
+RunawayDetector::RunawayDetector(std::size_t nodes, std::size_t clients)
+    : max_burst_(50'000 + 1'000 * std::uint64_t{nodes} + 10'000 * std::uint64_t{clients}),
+      max_per_second_(20'000 * std::uint64_t{nodes * nodes + 10} * (clients + 10)),
+      next_look_(max_burst_) {}
 
-bool Runaway::gets_on(std::uint64_t events, Time now) {
+bool RunawayDetector::check_progress(std::uint64_t events, Time now) {
   spent_ = events - events_;
   spent_in_ = now - looked_at_;
   events_ = events;
   looked_at_ = now;
   const double seconds = std::chrono::duration<double>(spent_in_).count();
-  const double earned = std::min(seconds * static_cast<double>(a_second_),  // no overflow
-                                 static_cast<double>(at_once_));
+  const double earned = std::min(seconds * static_cast<double>(max_per_second_),  // no overflow
+                                 static_cast<double>(max_burst_));
   // With less than a tenth the looks would come ever sooner.
-  const bool gets_on = earned * 10 >= static_cast<double>(at_once_);
+  const bool gets_on = earned * 10 >= static_cast<double>(max_burst_);
   next_look_ = events + (gets_on ? static_cast<std::uint64_t>(earned) : 0);
   return gets_on;
 }
 
-std::string Runaway::words(Time now) const {
+std::string RunawayDetector::describe(Time now) const {
   std::vector<std::pair<std::uint64_t, std::string>> kinds;
   for (const auto& [kind, count] : kinds_) kinds.emplace_back(count, kind);
   std::ranges::stable_sort(kinds, [](const auto& a, const auto& b) { return a.first > b.first; });
@@ -54,13 +54,13 @@ std::string Runaway::words(Time now) const {
 
 // Ends a simulation that would never end by itself.
 [[gnu::noinline]] bool Simulation::gets_on(const Scheduled& next) {
-  if (!runaway_.is_noting()) {
-    if (runaway_.gets_on(events_, now_)) return true;
+  if (!runaway_.is_sampling()) {
+    if (runaway_.check_progress(events_, now_)) return true;
     note_packets();
   }
-  if (!runaway_.has_noted_enough()) runaway_.note(name_of(next));
-  if (!runaway_.has_noted_enough()) return true;
-  give_up(runaway_.words(now_));
+  if (!runaway_.is_sample_complete()) runaway_.note(name_of(next));
+  if (!runaway_.is_sample_complete()) return true;
+  give_up(runaway_.describe(now_));
   return false;
 }
 
@@ -70,10 +70,10 @@ void Simulation::note_packets() {
   std::vector<bool> is_free(packets_.size());
   for (const PacketSlot slot : free_slots_) is_free[slot] = true;
   const std::size_t count = packets_.size() - free_slots_.size();
-  if (count < Runaway::enough) return;
+  if (count < RunawayDetector::sample_size) return;
   std::size_t seen = 0;
-  for (PacketSlot slot = 0; slot < packets_.size() && !runaway_.has_noted_enough(); ++slot) {
-    if (!is_free[slot] && seen++ % (count / Runaway::enough) == 0) {
+  for (PacketSlot slot = 0; slot < packets_.size() && !runaway_.is_sample_complete(); ++slot) {
+    if (!is_free[slot] && seen++ % (count / RunawayDetector::sample_size) == 0) {
       runaway_.note(name_of(packets_[slot]));
     }
   }

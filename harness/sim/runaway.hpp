@@ -16,30 +16,30 @@
 
 namespace faultrig::sim {
 
-class Runaway {
+class RunawayDetector {
  public:
-  Runaway(std::size_t nodes, std::size_t clients);
+  RunawayDetector(std::size_t nodes, std::size_t clients);
 
-  // Returns the event count from which `gets_on` must be called before each event.
+  // Returns the event count from which `check_progress` must be called before each event.
   std::uint64_t next_look() const { return next_look_; }
   // Returns false if too many events have occurred in too little virtual time. Otherwise renews the
   // budget.
-  bool gets_on(std::uint64_t events, Time now);
+  bool check_progress(std::uint64_t events, Time now);
 
   // Once a runaway is detected, this many events are sampled with `note`, to show what they are.
-  static constexpr std::uint64_t enough = 1'000;
+  static constexpr std::uint64_t sample_size = 1'000;
   void note(const std::string& event) {
     ++kinds_[event];
     ++noted_;
   }
-  bool is_noting() const { return noted_ > 0; }
-  bool has_noted_enough() const { return noted_ == enough; }
+  bool is_sampling() const { return noted_ > 0; }
+  bool is_sample_complete() const { return noted_ == sample_size; }
   // Returns the error message, with the rate of events and the most frequent ones in the sample.
-  std::string words(Time now) const;
+  std::string describe(Time now) const;
 
  private:
-  std::uint64_t at_once_;   // the largest burst of events allowed
-  std::uint64_t a_second_;  // the events allowed per second of virtual time
+  std::uint64_t max_burst_;       // the largest burst of events allowed
+  std::uint64_t max_per_second_;  // the events allowed per second of virtual time
   std::uint64_t next_look_;
   Time looked_at_{};
   std::uint64_t events_ = 0;  // the event count at the last check

@@ -92,10 +92,10 @@ std::vector<Branch> read_branches(const Options& sim) {
 
 }  // namespace
 
-WorldOptions read_world(const RunPlan& plan) {
+SimEnvironmentOptions read_world(const RunPlan& plan) {
   const DeclaredOptions sim(backend_options(plan, "sim"), declared::sim_backend());
   read_order(plan);
-  WorldOptions world;
+  SimEnvironmentOptions world;
   world.shortest_latency = microseconds(sim, "latency_min_us");
   world.longest_latency = microseconds(sim, "latency_max_us");
   world.near_clients = sim.boolean("near_clients");

@@ -19,7 +19,7 @@
 namespace faultrig::sim {
 
 // The network and disk options of [sim]. An optional is empty if the plan does not set it.
-struct WorldOptions {
+struct SimEnvironmentOptions {
   std::optional<Duration> shortest_latency, longest_latency;
   std::optional<bool> reorders;
   bool near_clients = false;
@@ -29,12 +29,12 @@ struct WorldOptions {
 };
 
 // Parses [sim]. Throws UsageError with the location of a mistake, whichever backend the plan uses.
-WorldOptions read_world(const RunPlan& plan);
+SimEnvironmentOptions read_world(const RunPlan& plan);
 
 // A plan's simulation settings, before a seed is chosen.
 struct SeededSettings {
   SimulationSettings common;  // the part that is the same for every seed
-  WorldOptions world;
+  SimEnvironmentOptions world;
 
   // Returns the complete settings for one seed.
   SimulationSettings with(std::uint64_t seed) const;

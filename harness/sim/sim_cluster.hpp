@@ -58,7 +58,7 @@ class SimCluster final : public Cluster,
   // Computes what a probe would find, without letting time pass.
   Connectivity probe(std::chrono::milliseconds timeout) override;
   std::optional<std::string> disagreement() const override { return simulation_.disagreement(); }
-  NodeName behind() const override { return simulation_.behind(); }
+  NodeName behind() const override { return simulation_.lagging_node(); }
   std::vector<TraceEvent> new_trace() override;
 
  private:

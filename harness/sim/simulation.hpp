@@ -151,7 +151,9 @@ class Simulation {
     return observer_ == nullptr ? "" : observer_->disagreement(states_);
   }
   // Returns a node that lags behind another, or "" if that is unknown.
-  NodeName behind() const { return observer_ == nullptr ? "" : observer_->behind(states_); }
+  NodeName lagging_node() const {
+    return observer_ == nullptr ? "" : observer_->lagging_node(states_);
+  }
   std::uint64_t steps() const { return steps_; }
   std::uint64_t events() const { return events_; }
   const MessageCounts& messages() const { return message_counts_; }
@@ -312,7 +314,7 @@ class Simulation {
   TraceDigest digest_;
   std::uint64_t steps_ = 0;
   std::uint64_t events_ = 0;
-  Runaway runaway_;
+  RunawayDetector runaway_;
   std::string given_up_;
   MessageLog* messages_ = nullptr;
   RunListener* listener_ = nullptr;

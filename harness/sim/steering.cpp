@@ -153,8 +153,8 @@ void Steering::after_call() {
 }
 
 void Steering::deliver() {
-  const auto held =
-      std::ranges::find(held_, step_.whole(), [](const Held& one) { return one.offer.step; });
+  const auto held = std::ranges::find(held_, step_.without_crash(),
+                                      [](const Held& one) { return one.offer.step; });
   const Scheduled event = held->event;
   held_.erase(held);
   dispatch(event);

@@ -27,7 +27,7 @@ class TraceDigest {
     fold(static_cast<std::uint64_t>(bytes.size()));
     // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): it reads exactly eight bytes.
     for (; bytes.size() >= 8; bytes.remove_prefix(8)) fold(word_at<std::uint64_t>(bytes.data()));
-    if (!bytes.empty()) fold(few_bytes(bytes.data(), bytes.size()));
+    if (!bytes.empty()) fold(load_bytes(bytes.data(), bytes.size()));
   }
   void fold(const Value& value);
   void fold(const Message& message);

@@ -139,7 +139,7 @@ HostUnits::HostUnits(AgentPlace place) : place_(std::move(place)) {
     refuse_dependants(name, unit, place_.units);
     units_.push_back({name});
   }
-  look();
+  refresh_units();
   if (processes().alive > 0) return;
   throw EnvironmentError("cannot find",
                          fmt::format("a process of {}", fmt::join(place_.units, ", ")), 0,
@@ -163,19 +163,19 @@ void HostUnits::take_over() {
   write_file(place_.folder / units_mark, "");
 }
 
-void HostUnits::look() {
+void HostUnits::refresh_units() {
   for (Unit& unit : units_) {
     UnitProperties now = properties_of(
         unit.name, "ActiveState,Job,Result,ExecMainCode,ExecMainStatus,ControlGroup,NRestarts");
     if (!now["ControlGroup"].empty()) unit.group = now["ControlGroup"];
     unit.how_it_ended = how_unit_ended(now);
     const std::int64_t restarts = whole<std::int64_t>(now["NRestarts"]).value_or(0);
-    if (unit.restarts >= 0 && ordered_ != NodeState::stopped) {
+    if (unit.restarts >= 0 && requested_state_ != NodeState::stopped) {
       unit.own_restarts += std::max<std::int64_t>(0, restarts - unit.restarts);
     }
     unit.restarts = restarts;
   }
-  next_look_ = std::chrono::steady_clock::now() + between_unit_looks;
+  next_refresh_ = std::chrono::steady_clock::now() + between_unit_looks;
 }
 
 ProcessCounts HostUnits::processes(std::vector<std::string>* numbers) const {
@@ -193,17 +193,17 @@ ProcessCounts HostUnits::processes(std::vector<std::string>* numbers) const {
 void HostUnits::start() {
   const bool is_whole =
       std::ranges::all_of(units_, [](const Unit& unit) { return unit.how_it_ended.empty(); });
-  if (is_whole && ordered_ != NodeState::stopped) return;
+  if (is_whole && requested_state_ != NodeState::stopped) return;
   systemctl("reset-failed", place_.units);  // else systemd refuses the sixth start in ten seconds
   expect_systemctl("start --no-block", place_.units);
-  look();
-  ordered_ = NodeState::running;
+  refresh_units();
+  requested_state_ = NodeState::running;
 }
 
 int HostUnits::kill() {
-  look();
+  refresh_units();
   const int before = processes().alive;
-  ordered_ = NodeState::stopped;
+  requested_state_ = NodeState::stopped;
   // It fails for a unit that has ended already; the count below tells what came of it.
   systemctl("kill --signal=KILL", place_.units);
   expect_systemctl("stop --no-block", place_.units);
@@ -235,25 +235,25 @@ int HostUnits::signal_all(bool stops) {
 }
 
 int HostUnits::pause() {
-  if (ordered_ == NodeState::stopped) return 0;
-  ordered_ = NodeState::paused;
+  if (requested_state_ == NodeState::stopped) return 0;
+  requested_state_ = NodeState::paused;
   return signal_all(true);
 }
 
 int HostUnits::resume() {
-  if (ordered_ == NodeState::stopped) return 0;
-  ordered_ = NodeState::running;
+  if (requested_state_ == NodeState::stopped) return 0;
+  requested_state_ = NodeState::running;
   return signal_all(false);
 }
 
 NodeStatus HostUnits::status() {
-  if (ordered_ == NodeState::stopped) return {NodeState::stopped, ""};
-  if (std::chrono::steady_clock::now() >= next_look_) look();
+  if (requested_state_ == NodeState::stopped) return {NodeState::stopped, ""};
+  if (std::chrono::steady_clock::now() >= next_refresh_) refresh_units();
   for (const Unit& unit : units_) {
     if (unit.how_it_ended.empty()) continue;
     return {NodeState::exited, fmt::format("{}: {}", unit.name, unit.how_it_ended)};
   }
-  return {ordered_, ""};
+  return {requested_state_, ""};
 }
 
 std::vector<std::string> HostUnits::remarks(const std::string& node) const {

@@ -46,7 +46,7 @@ class HostUnits {
     std::int64_t own_restarts = 0;  // restarts that no fault caused
   };
 
-  void look();  // refreshes `units_` from systemd
+  void refresh_units();  // refreshes `units_` from systemd
   // Counts the units' processes, and stores their PIDs in `numbers` if it is given.
   ProcessCounts processes(std::vector<std::string>* numbers = nullptr) const;
   // Sends SIGSTOP, or else SIGCONT. Returns the number of processes on which it took effect.
@@ -54,8 +54,8 @@ class HostUnits {
 
   AgentPlace place_;
   std::vector<Unit> units_;
-  NodeState ordered_ = NodeState::running;  // the state that we last put the node in
-  std::chrono::steady_clock::time_point next_look_;
+  NodeState requested_state_ = NodeState::running;  // the state that we last put the node in
+  std::chrono::steady_clock::time_point next_refresh_;
 };
 
 // Resumes and starts the units if an agent has taken them over. A second call does nothing. Never

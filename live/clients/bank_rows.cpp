@@ -59,7 +59,7 @@ Value sorted_by_account(const Value& balances, const Value& body, const std::str
   const std::string rows = path.substr(0, last_dot);
   std::vector<std::string> names = {"account", "account_id", "accountId", "number",
                                     "id",      "ID",         "Id",        "_id"};
-  const Value all = pick(body, rows).value_or(Value());
+  const Value all = value_at_json_path(body, rows).value_or(Value());
   if (all.is_list() && !all.as_list().empty() && all.as_list().front().is_map()) {
     for (const auto& [key, value] : all.as_list().front().as_map()) {
       const std::string name(key);
@@ -67,7 +67,8 @@ Value sorted_by_account(const Value& balances, const Value& body, const std::str
     }
   }
   for (const std::string& name : names) {
-    const Value fields = pick(body, fmt::format("{}.{}", rows, name)).value_or(Value());
+    const Value fields =
+        value_at_json_path(body, fmt::format("{}.{}", rows, name)).value_or(Value());
     if (std::optional<Value> sorted = balances_by_number(balances.as_list(), fields))
       return *std::move(sorted);
   }

@@ -87,7 +87,7 @@ ClientSettings settings_of(const TargetManifest& manifest, const RunPlan& plan) 
   if (!manifest.file.empty())
     settings.folder = std::filesystem::absolute(manifest.file).parent_path();
   for (int i = 0; i < plan.nodes; ++i) settings.nodes.push_back(node_name(plan, i));
-  settings.runs_already = !manifest.units.empty();
+  settings.is_existing_cluster = !manifest.units.empty();
   settings.port = static_cast<std::uint16_t>(
       declared::client().at("port").integer(settings.options, manifest.port));
   read_node_addresses(settings);
@@ -101,7 +101,7 @@ ClientSettings settings_of(const TargetManifest& manifest, const RunPlan& plan) 
 
 // What an earlier run has left would look like writes that nobody made.
 ClientSettings for_one_run(ClientSettings settings, const std::filesystem::path& log) {
-  if (!settings.runs_already) return settings;
+  if (!settings.is_existing_cluster) return settings;
   std::random_device entropy;
   settings.prefix += fmt::format("_{:08x}", entropy());
   if (log.empty()) return settings;
@@ -112,7 +112,7 @@ ClientSettings for_one_run(ClientSettings settings, const std::filesystem::path&
 
 // Requests that users have written keep runs apart only where they say {run}.
 void expect_own_keys(const ClientSettings& settings, const std::string& protocol) {
-  if (!settings.runs_already) return;
+  if (!settings.is_existing_cluster) return;
   const auto refusal = [&](const std::string& name, const std::string& hint) {
     return settings.options.error(
         name, "an existing cluster keeps the data of earlier runs, and these clients would read it",

@@ -92,7 +92,7 @@ Keys redis_keys() {
   const Key port = an_integer(1, 65'535);
   Key sentinel_port = one_of("sentinel_port", "The Sentinels' port, or a table of each node's.",
                              {port, map("", "", port)});
-  sentinel_port.fallback = 26'379;
+  sentinel_port.default_value = 26'379;
   return joined(
       {{text("sentinel", "", "The name under which Sentinel knows the primary."), sentinel_port,
         text("sentinel_user", "", "The user for Sentinel.").default_is("`user`"),

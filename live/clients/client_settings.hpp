@@ -29,7 +29,7 @@ struct ClientSettings {
   std::string prefix = "faultrig";
   // Whether the cluster existed before the run. It then has the data of earlier runs, so the prefix
   // is a new one, and it may have members that faultrig must not touch.
-  bool runs_already = false;
+  bool is_existing_cluster = false;
   std::map<std::string, std::uint16_t> ports = {};  // by node; the others have `port`
   std::map<std::string, std::string> hosts = {};    // more host names, each with its node
   std::filesystem::path folder = {};                // the manifest's folder
@@ -44,7 +44,7 @@ struct ClientSettings {
 };
 
 // The address of a node, with the port for clients.
-inline NodeAddress client_address(const ClientPlace& place, const ClientSettings& settings,
+inline NodeAddress client_address(const ClientContext& place, const ClientSettings& settings,
                                   const std::string& node) {
   const auto own = settings.ports.find(node);
   return {place.network.address_of(node).ip,

@@ -89,9 +89,9 @@ struct RunningProgram {
   process::basic_process<asio::io_context::executor_type> program;  // ended with this
 };
 
-class ProgramConversation final : public Conversation {
+class ProgramConversation final : public ProtocolSession {
  public:
-  ProgramConversation(const ClientPlace& place, const ClientSettings& settings,
+  ProgramConversation(const ClientContext& place, const ClientSettings& settings,
                       std::shared_ptr<const ClientProgram> program,
                       std::shared_ptr<FirstSteps> first_steps)
       : place_(place),
@@ -99,7 +99,7 @@ class ProgramConversation final : public Conversation {
         program_(std::move(program)),
         first_steps_(std::move(first_steps)) {}
 
-  asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
+  asio::awaitable<Value> invoke(const std::string& node, const Value& body) override {
     if (running_ == nullptr) start(node);
     try {
       co_return co_await exchange(node, body);
@@ -112,12 +112,12 @@ class ProgramConversation final : public Conversation {
     if (!program_->log.empty() && first_steps_->are_futile(program_->startup_timeout)) {
       first_steps_->wants_last_try = !first_steps_->has_last_try;
     }
-    throw LostPeer("the client program ended" + last_words());
+    throw ConnectionLost("the client program ended" + last_words());
   }
 
   // It may be slow and not stuck, and it takes long to start. A late answer is recognised by its
   // id.
-  bool give_up() override {
+  bool cancel_request() override {
     const int most = has_answered_ ? max_silences : max_silences_at_first;
     if (running_ == nullptr || is_writing_ || ++silences_ > most) {
       hang_up();
@@ -129,7 +129,7 @@ class ProgramConversation final : public Conversation {
     return true;
   }
   // A program that was given one node's name or address would keep asking that node.
-  bool can_ask(const std::string& node) const override {
+  bool can_send_to(const std::string& node) const override {
     return running_ == nullptr || node == node_ || command_for(node) == command_for(node_);
   }
   std::chrono::milliseconds extra_time() const override {
@@ -155,7 +155,7 @@ class ProgramConversation final : public Conversation {
     const asio::const_buffer bytes(line.data(), line.size());
     const std::shared_ptr<RunningProgram> running = running_;
     const int turn = turn_;
-    leaves();
+    mark_sent();
     is_writing_ = true;
     co_await asio::async_write(running->input, bytes, asio::use_awaitable);
     is_writing_ = false;
@@ -166,11 +166,11 @@ class ProgramConversation final : public Conversation {
         has_answered_ = first_steps_->have_answered = true;
         if (answer.integer_or("in_reply_to", -1) != last_id_) continue;
         const Value& server = answer.field_or_nil("served_by");
-        if (server.is_string()) goes_to(server.as_string());
+        if (server.is_string()) set_server(server.as_string());
         co_return answer;
       }
       if (received_.size() > max_answer_size) {
-        throw StrangeAnswer("the response line does not end");
+        throw ProtocolError("the response line does not end");
       }
       const asio::mutable_buffer room(chunk_.data(), chunk_.size());
       const std::size_t size = co_await running->output.async_read_some(room, asio::use_awaitable);
@@ -280,11 +280,11 @@ class ProgramConversation final : public Conversation {
     } catch (const JsonError&) {
       // told below
     }
-    throw StrangeAnswer(
+    throw ProtocolError(
         fmt::format("expected a response as one JSON line with a body, got {}", printable(line)));
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   ClientSettings settings_;
   std::shared_ptr<const ClientProgram> program_;
   std::shared_ptr<FirstSteps> first_steps_;
@@ -305,8 +305,8 @@ class ProgramConversation final : public Conversation {
 ClientMaker command_client(const ClientSettings& settings, const ClientProgram& program) {
   const auto shared = std::make_shared<const ClientProgram>(program);
   const auto first_steps = std::make_shared<FirstSteps>();
-  return talking_client(
-      [settings, shared, first_steps](const ClientPlace& place) {
+  return session_client(
+      [settings, shared, first_steps](const ClientContext& place) {
         return std::make_shared<ProgramConversation>(place, settings, shared, first_steps);
       },
       settings.run);

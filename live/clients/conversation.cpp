@@ -29,7 +29,8 @@ void mask(const Secrets& secrets, RpcResult& result) {
 
 class TalkingClient final : public NodeClient {
  public:
-  TalkingClient(const ClientPlace& place, ConversationMaker maker, std::shared_ptr<ClientRun> run)
+  TalkingClient(const ClientContext& place, ProtocolSessionMaker maker,
+                std::shared_ptr<ClientRun> run)
       : state_(std::make_shared<State>(place, std::move(maker))) {
     state_->run = std::move(run);
   }
@@ -52,12 +53,12 @@ class TalkingClient final : public NodeClient {
  private:
   // Outlives the client while a conversation still unwinds.
   struct State {
-    State(const ClientPlace& where, ConversationMaker make)
+    State(const ClientContext& where, ProtocolSessionMaker make)
         : place(where), maker(std::move(make)), timer(where.loop) {}
 
     void start(const std::shared_ptr<State>& self, ProcessId process, const std::string& node,
                const Value& body, Done when_done) {
-      if (conversation != nullptr && !conversation->can_ask(node)) drop();
+      if (conversation != nullptr && !conversation->can_send_to(node)) drop();
       if (conversation == nullptr) conversation = maker(place);
       conversation->begin(process);
       if (run != nullptr) {
@@ -78,8 +79,8 @@ class TalkingClient final : public NodeClient {
     }
 
     void run_out(const std::string& node) {
-      const bool left = conversation->may_have_left();
-      const char* const what = left ? "no answer" : conversation->missing();
+      const bool left = conversation->may_have_been_sent();
+      const char* const what = left ? "no answer" : conversation->unsent_reason();
       const std::string hint = left ? conversation->timeout_hint() : "";
       server = conversation->server();
       give_up();
@@ -98,7 +99,7 @@ class TalkingClient final : public NodeClient {
     }
 
     void give_up() {
-      if (conversation->give_up()) return;
+      if (conversation->cancel_request()) return;
       conversation->abandon();
       conversation.reset();
     }
@@ -115,30 +116,30 @@ class TalkingClient final : public NodeClient {
       if (conversation != nullptr) give_up();
     }
 
-    ClientPlace place;
-    ConversationMaker maker;
+    ClientContext place;
+    ProtocolSessionMaker maker;
     std::shared_ptr<ClientRun> run;  // may be null
     asio::steady_timer timer;
-    std::shared_ptr<Conversation> conversation;
+    std::shared_ptr<ProtocolSession> conversation;
     std::string server;         // of the request that ended last
     std::uint64_t request = 0;  // that is in flight, or the next one
     Done done;                  // empty: none is in flight
   };
 
   static asio::awaitable<void> converse(std::shared_ptr<State> state,
-                                        std::shared_ptr<Conversation> conversation,
+                                        std::shared_ptr<ProtocolSession> conversation,
                                         std::uint64_t id, std::string node, Value body) {
     RpcResult result;
     bool goes_on = false;
     try {
-      Value answer = co_await conversation->ask(node, body);
+      Value answer = co_await conversation->invoke(node, body);
       result = std::move(answer);
       goes_on = true;
-    } catch (const StrangeAnswer& error) {
+    } catch (const ProtocolError& error) {
       result = RpcMalformed{error.what()};
     } catch (const JsonError& error) {
       result = RpcMalformed{fmt::format("expected stored JSON: {}", error.what())};
-    } catch (const LostPeer& error) {
+    } catch (const ConnectionLost& error) {
       result = broken(*conversation, node, error.what());
     } catch (const boost::system::system_error& error) {
       result = broken(*conversation, node, error.code().message());
@@ -150,9 +151,9 @@ class TalkingClient final : public NodeClient {
     state->finish(id, result);
   }
 
-  static RpcFailure broken(const Conversation& conversation, const std::string& node,
+  static RpcFailure broken(const ProtocolSession& conversation, const std::string& node,
                            const std::string& why) {
-    const bool left = conversation.may_have_left();
+    const bool left = conversation.may_have_been_sent();
     return {
         left ? TransportFailure::broken : TransportFailure::not_sent,
         fmt::format("{}: {}", conversation.server().empty() ? node : conversation.server(), why)};
@@ -163,17 +164,18 @@ class TalkingClient final : public NodeClient {
 
 }  // namespace
 
-Value refusal(ErrorCode code, const std::string& text) {
+Value error_response_body(ErrorCode code, const std::string& text) {
   return Value::map({{"type", "error"}, {"code", static_cast<std::int64_t>(code)}, {"text", text}});
 }
 
-Value not_served(const Value& body) {
-  return refusal(ErrorCode::not_supported,
-                 fmt::format("this client does not support `{}`", body.string_or("type", "")));
+Value unsupported_response(const Value& body) {
+  return error_response_body(
+      ErrorCode::not_supported,
+      fmt::format("this client does not support `{}`", body.string_or("type", "")));
 }
 
-ClientMaker talking_client(ConversationMaker maker, std::shared_ptr<ClientRun> run) {
-  return [maker = std::move(maker), run = std::move(run)](const ClientPlace& place) {
+ClientMaker session_client(ProtocolSessionMaker maker, std::shared_ptr<ClientRun> run) {
+  return [maker = std::move(maker), run = std::move(run)](const ClientContext& place) {
     return std::make_unique<TalkingClient>(place, maker, run);
   };
 }

@@ -78,13 +78,13 @@ bool is_error_text(const std::string& text) {
                                       "Traceback (most recent call last)"});
 }
 
-bool speaks_of_duplicate(const std::string& text) {
+bool mentions_duplicate(const std::string& text) {
   return strings::contains_any(strings::lower_case(text), {"duplicate", "already", "exists"});
 }
 
 bool reports_failure(const std::string& text) {
   const std::string lower = strings::lower_case(text);
-  if (speaks_of_duplicate(text)) return false;
+  if (mentions_duplicate(text)) return false;
   if (!strings::contains_any(lower, {"false", "error", "fail", "code", "reject"})) return false;
   try {
     const Value body = parse_json(lower);
@@ -111,7 +111,7 @@ bool reports_failure(const std::string& text) {
   }
 }
 
-bool says_not_found(const std::string& text) {
+bool mentions_not_found(const std::string& text) {
   return strings::contains_any(strings::lower_case(text),
                                {"not found", "not_found", "notfound", "no such", "not exist",
                                 "n't exist", "missing", "empty", "no rows", "no item", "no message",
@@ -119,7 +119,7 @@ bool says_not_found(const std::string& text) {
 }
 
 bool reports_failed_lookup(const std::string& text) {
-  return reports_failure(text) && !says_not_found(text) &&
+  return reports_failure(text) && !mentions_not_found(text) &&
          strings::contains_any(
              strings::lower_case(text),
              {"unavailable", "connect", "timeout", "timed out", "busy", "internal", "database",

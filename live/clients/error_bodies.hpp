@@ -24,8 +24,8 @@ bool reports_deleted_row(const std::string& text);
 bool reports_lack_of_funds(const std::string& text);
 
 // Matches text that contains "duplicate", "already" or "exists".
-bool speaks_of_duplicate(const std::string& text);
+bool mentions_duplicate(const std::string& text);
 // Matches text that contains "not found", "no such" or a similar phrase.
-bool says_not_found(const std::string& text);
+bool mentions_not_found(const std::string& text);
 
 }  // namespace faultrig::live

@@ -32,7 +32,7 @@ class EtcdRevisions {
 
   // The path and the body.
   std::pair<std::string, Value> request(const Value& body) const;
-  // These throw StrangeAnswer and JsonError.
+  // These throw ProtocolError and JsonError.
   Value reply(const Value& body, const Value& response) const;
   // The stream has one message on each line, and may end inside the last one.
   Value watch_reply(std::string_view stream) const;
@@ -58,7 +58,7 @@ struct EtcdCommit {
   Value steps;    // with their reads filled in
   Value request;  // nil if there is nothing to write
 };
-// `snapshot` is the response to that request. Throws StrangeAnswer and JsonError.
+// `snapshot` is the response to that request. Throws ProtocolError and JsonError.
 EtcdCommit etcd_commit(const std::string& prefix, const Value& steps, const Value& snapshot);
 
 // The `txn` requests for the `lock` workload. `lease` is its ID, or nil.
@@ -69,13 +69,13 @@ namespace {
 
 std::int64_t gateway_integer(const Value& map, std::string_view name) {
   const auto number = whole<std::int64_t>(map.string_or(name, "0"));
-  if (!number) throw StrangeAnswer("expected an integer as " + std::string(name));
+  if (!number) throw ProtocolError("expected an integer as " + std::string(name));
   return *number;
 }
 
 std::string gateway_bytes(const Value& map, std::string_view name) {
   auto bytes = from_base64(map.string_or(name, ""));
-  if (!bytes) throw StrangeAnswer("expected base64 as " + std::string(name));
+  if (!bytes) throw ProtocolError("expected base64 as " + std::string(name));
   return std::move(*bytes);
 }
 
@@ -120,7 +120,7 @@ std::vector<Value> values_in(const Value& range) {
   if (!found.is_list()) return values;
   for (const Value& entry : found.as_list()) {
     const std::optional<std::string> stored = from_base64(entry.string_or("value", ""));
-    if (!stored) throw StrangeAnswer("expected base64 in the response");
+    if (!stored) throw ProtocolError("expected base64 in the response");
     values.push_back(parse_json(*stored));
   }
   return values;
@@ -135,7 +135,7 @@ Value first_in(const Value& range) {
 // Raft, which a node that is cut off could not complete. An empty token: authentication is off.
 using EtcdTokens = std::map<std::string, std::string>;
 
-bool is_about_token(const HttpAnswer& answer) {
+bool is_about_token(const HttpResponse& answer) {
   const auto says = [&](const char* text) { return answer.body.find(text) != std::string::npos; };
   return answer.status != 200 && (says("invalid auth token") || says("user name is empty") ||
                                   says("revision of auth store is old"));
@@ -145,9 +145,9 @@ std::int64_t lease_seconds(const ClientSettings& settings) {
   return declared::client().at("lease_seconds").integer(settings.options);
 }
 
-class EtcdConversation final : public Conversation {
+class EtcdConversation final : public ProtocolSession {
  public:
-  EtcdConversation(const ClientPlace& place, ClientSettings settings,
+  EtcdConversation(const ClientContext& place, ClientSettings settings,
                    std::shared_ptr<EtcdTokens> tokens)
       : place_(place),
         settings_(std::move(settings)),
@@ -155,9 +155,9 @@ class EtcdConversation final : public Conversation {
         outcomes_(etcd_outcomes(), settings_.options),
         revisions_(settings_.prefix + "/kv/", is_serializable_),
         tokens_(std::move(tokens)),
-        wire_(place, settings_, Wire::MissingTls::is_noted) {}
+        wire_(place, settings_, ClientConnection::MissingTls::is_noted) {}
 
-  asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
+  asio::awaitable<Value> invoke(const std::string& node, const Value& body) override {
     const std::string type = body.string_or("type", "");
     if (type == "txn" && settings_.workload != "long_fork") co_return co_await transact(node, body);
     if (type == "acquire" || type == "release") co_return co_await lock_or_unlock(node, body);
@@ -185,19 +185,19 @@ class EtcdConversation final : public Conversation {
       request = type == "cas" ? compare_and_set(body) : transaction(body);
     } else {
       if (type == "hello") co_await connect(node);
-      co_return not_served(body);
+      co_return unsupported_response(body);
     }
     co_await connect(node);
     const HttpRequest message = post(path, request);
-    leaves();
+    mark_sent();
     if (type == "kv_watch") {
       const std::chrono::milliseconds duration(body.integer_or("duration_ms", 0));
-      const HttpAnswer stream = co_await exchange_streamed(wire_, message, duration);
+      const HttpResponse stream = co_await exchange_streamed(wire_, message, duration);
       note_rejected_token(node, stream);
       co_return stream.status == 200 ? revisions_.watch_reply(stream.body)
                                      : answer_of(type, body, stream);
     }
-    const HttpAnswer answer = co_await exchange(wire_, message);
+    const HttpResponse answer = co_await exchange(wire_, message);
     note_rejected_token(node, answer);
     co_return answer_of(type, body, answer);
   }
@@ -221,12 +221,13 @@ class EtcdConversation final : public Conversation {
                               bool takes_effect) {
     co_await connect(node);
     const HttpRequest message = post(path, request);
-    if (takes_effect) leaves();
-    const HttpAnswer answer = co_await exchange(wire_, message);
+    if (takes_effect) mark_sent();
+    const HttpResponse answer = co_await exchange(wire_, message);
     note_rejected_token(node, answer);
     if (answer.status == 200) co_return json_of(answer);
     const Value error = answer_of("", request, answer);
-    co_return takes_effect ? error : refusal(ErrorCode::abort, error.string_or("text", ""));
+    co_return takes_effect ? error
+                           : error_response_body(ErrorCode::abort, error.string_or("text", ""));
   }
   static bool is_error(const Value& told) { return told.string_or("type", "") == "error"; }
 
@@ -234,7 +235,7 @@ class EtcdConversation final : public Conversation {
     const std::string prefix = settings_.prefix + "/key/";
     const Value& steps = body.field_or_nil("txn");
     Value request = etcd_snapshot_request(prefix, steps, is_serializable_);
-    lacks("no response to the reads");
+    set_unsent_reason("no response to the reads");
     Value told = co_await call(node, "/v3/kv/txn", request, false);
     if (is_error(told)) co_return told;
     const EtcdCommit commit = etcd_commit(prefix, steps, told);
@@ -242,7 +243,8 @@ class EtcdConversation final : public Conversation {
       told = co_await call(node, "/v3/kv/txn", commit.request, true);
       if (is_error(told)) co_return told;
       if (told.field_or_nil("succeeded") != Value(true)) {
-        co_return refusal(ErrorCode::txn_conflict, "a key has changed since it was read");
+        co_return error_response_body(ErrorCode::txn_conflict,
+                                      "a key has changed since it was read");
       }
     }
     co_return Value::map({{"type", "txn_ok"}, {"txn", commit.steps}});
@@ -256,7 +258,7 @@ class EtcdConversation final : public Conversation {
     Value lease;
     if (const std::int64_t seconds = lease_seconds(settings_); type == "acquire" && seconds > 0) {
       const Value grant = Value::map({{"TTL", seconds}});
-      lacks("no lease");
+      set_unsent_reason("no lease");
       Value granted = co_await call(node, "/v3/lease/grant", grant, false);
       if (is_error(granted)) co_return granted;
       lease = granted.field_or_nil("ID");
@@ -266,13 +268,13 @@ class EtcdConversation final : public Conversation {
     Value told = co_await call(node, "/v3/kv/txn", request, true);
     if (is_error(told)) co_return told;
     if (told.field_or_nil("succeeded") != Value(true)) {
-      co_return refusal(ErrorCode::precondition_failed, type == "acquire"
-                                                            ? "the lock is held"
-                                                            : "this owner does not hold the lock");
+      co_return error_response_body(
+          ErrorCode::precondition_failed,
+          type == "acquire" ? "the lock is held" : "this owner does not hold the lock");
     }
     const auto revision =
         whole<std::int64_t>(told.field_or_nil("header").string_or("revision", ""));
-    if (!revision) throw StrangeAnswer("expected a revision in the response");
+    if (!revision) throw ProtocolError("expected a revision in the response");
     co_return Value::map({{"type", type + "_ok"}, {"token", *revision}});
   }
 
@@ -283,14 +285,14 @@ class EtcdConversation final : public Conversation {
     const bool is_new = co_await wire_.connect(address);
     token_ = settings_.token;
     if (settings_.user.empty()) co_return;
-    lacks("not logged in");
+    set_unsent_reason("not logged in");
     if (const auto known = tokens_->find(node); known != tokens_->end()) {
       token_ = known->second;
       if (!is_new) co_return;
       const Value key = to_base64(settings_.prefix + "/login");
       const HttpRequest trial =
           post("/v3/kv/range", Value::map({{"key", key}, {"serializable", true}}));
-      const HttpAnswer answer = co_await exchange(wire_, trial);
+      const HttpResponse answer = co_await exchange(wire_, trial);
       co_await wire_.connect(address);
       if (!is_about_token(answer)) co_return;
     }
@@ -303,7 +305,7 @@ class EtcdConversation final : public Conversation {
     const HttpRequest request =
         post("/v3/auth/authenticate",
              Value::map({{"name", settings_.user}, {"password", settings_.password}}));
-    const HttpAnswer answer = co_await exchange(wire_, request);
+    const HttpResponse answer = co_await exchange(wire_, request);
     note_rejected_certificate(node, answer);
     const Value told = json_of(answer);
     const std::string message = told.string_or("message", told.string_or("error", ""));
@@ -311,13 +313,13 @@ class EtcdConversation final : public Conversation {
       if (message.find("authentication failed") != std::string::npos) {
         settings_.run->note_failed_login(node, message);
       }
-      throw LostPeer("cannot log in: " + printable(message));
+      throw ConnectionLost("cannot log in: " + printable(message));
     }
     token_ = (*tokens_)[node] = told.string_or("token", "");
     settings_.run->secrets.add(token_);
   }
 
-  void note_rejected_certificate(const std::string& node, const HttpAnswer& answer) const {
+  void note_rejected_certificate(const std::string& node, const HttpResponse& answer) const {
     if (answer.status == 200 || !answer.body.starts_with("CommonName of client")) return;
     settings_.run->note_rejection(
         "cannot log in to", node, answer.body,
@@ -327,7 +329,7 @@ class EtcdConversation final : public Conversation {
 
   // etcd checks the token before it proposes a request, so this one has failed. It is not sent
   // again; the next one logs in first.
-  void note_rejected_token(const std::string& node, const HttpAnswer& answer) {
+  void note_rejected_token(const std::string& node, const HttpResponse& answer) {
     note_rejected_certificate(node, answer);
     if (answer.status != 200 && answer.body.find("permission denied") != std::string::npos) {
       settings_.run->note_rejection(
@@ -380,12 +382,12 @@ class EtcdConversation final : public Conversation {
     return Value::map({{"success", Value(std::move(steps))}});
   }
 
-  Value answer_of(const std::string& type, const Value& body, const HttpAnswer& answer) const {
+  Value answer_of(const std::string& type, const Value& body, const HttpResponse& answer) const {
     const Value told = json_of(answer);
     if (answer.status != 200) {
       const std::string message = told.string_or("message", told.string_or("error", answer.body));
       const std::string code = std::to_string(told.integer_or("code", -1));
-      return refusal(error_of(outcomes_.of({message, code})), message);
+      return error_response_body(error_of(outcomes_.classify({message, code})), message);
     }
     if (type.starts_with("kv_")) return revisions_.reply(body, told);
     if (type == "read" && body.find("key") != nullptr) {
@@ -395,7 +397,7 @@ class EtcdConversation final : public Conversation {
       return Value::map({{"type", "read_ok"}, {"value", Value(values_in(told))}});
     }
     if (type == "cas" && told.field_or_nil("succeeded") != Value(true)) {
-      return refusal(ErrorCode::precondition_failed, "the current value is different");
+      return error_response_body(ErrorCode::precondition_failed, "the current value is different");
     }
     // Every change of the store has a revision of its own.
     if (type == "generate") {
@@ -406,11 +408,11 @@ class EtcdConversation final : public Conversation {
     return Value::map({{"type", type + "_ok"}});
   }
 
-  static Value json_of(const HttpAnswer& answer) {
+  static Value json_of(const HttpResponse& answer) {
     try {
       return parse_json(answer.body);
     } catch (const JsonError& error) {
-      throw StrangeAnswer(fmt::format("expected JSON from etcd's gateway (status {}): {}",
+      throw ProtocolError(fmt::format("expected JSON from etcd's gateway (status {}): {}",
                                       answer.status, printable(answer.body)));
     }
   }
@@ -426,7 +428,7 @@ class EtcdConversation final : public Conversation {
         continue;
       }
       if (!responses.is_list() || responses.as_list().size() <= steps.size()) {
-        throw StrangeAnswer("expected a response to every step of the transaction");
+        throw ProtocolError("expected a response to every step of the transaction");
       }
       const Value& response = responses.as_list()[steps.size()];
       steps.push_back(
@@ -435,14 +437,14 @@ class EtcdConversation final : public Conversation {
     return Value(std::move(steps));
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   ClientSettings settings_;
   bool is_serializable_;
-  Outcomes outcomes_;
+  ResponseClassifier outcomes_;
   EtcdRevisions revisions_;
   std::shared_ptr<EtcdTokens> tokens_;
   std::string token_;  // of the request in flight
-  Wire wire_;
+  ClientConnection wire_;
 };
 
 }  // namespace
@@ -504,7 +506,7 @@ std::pair<std::string, Value> EtcdRevisions::request(const Value& body) const {
 
 Value::Map EtcdRevisions::key_value(const Value& stored) const {
   const std::string key = gateway_bytes(stored, "key");
-  if (!key.starts_with(prefix_)) throw StrangeAnswer("expected a key that begins with " + prefix_);
+  if (!key.starts_with(prefix_)) throw ProtocolError("expected a key that begins with " + prefix_);
   Value::Map fields = {{"key", key.substr(prefix_.size())},
                        {"revision", gateway_integer(stored, "mod_revision")}};
   if (stored.find("value") != nullptr) {
@@ -585,7 +587,7 @@ EtcdCommit etcd_commit(const std::string& prefix, const Value& steps, const Valu
   const std::set<Value> keys = keys_of_steps(steps);
   const Value& responses = snapshot.field_or_nil("responses");
   if (!keys.empty() && (!responses.is_list() || responses.as_list().size() != keys.size())) {
-    throw StrangeAnswer("expected a response for every key of the transaction");
+    throw ProtocolError("expected a response for every key of the transaction");
   }
   std::map<Value, Value> values;
   Value::List unchanged;
@@ -595,7 +597,7 @@ EtcdCommit etcd_commit(const std::string& prefix, const Value& steps, const Valu
     Value revision = 0;  // of a key that does not exist
     if (found.is_list() && !found.as_list().empty()) {
       const auto stored = from_base64(found.as_list().front().string_or("value", ""));
-      if (!stored) throw StrangeAnswer("expected base64 in the response");
+      if (!stored) throw ProtocolError("expected base64 in the response");
       values[key] = parse_json(*stored);
       revision = found.as_list().front().field_or_nil("mod_revision");
     }
@@ -611,7 +613,7 @@ EtcdCommit etcd_commit(const std::string& prefix, const Value& steps, const Valu
       continue;
     }
     if (parts[0] == Value("append")) {
-      if (!value.is_nil() && !value.is_list()) throw StrangeAnswer("expected a list");
+      if (!value.is_nil() && !value.is_list()) throw ProtocolError("expected a list");
       Value::List list = value.is_nil() ? Value::List() : value.as_list();
       list.push_back(parts.at(2));
       value = std::move(list);
@@ -643,9 +645,9 @@ ClientMaker etcd_client(const ClientSettings& given) {
   const auto tokens = std::make_shared<EtcdTokens>();
   settings.options.boolean("serializable", false);  // refused here, with its place
   lease_seconds(settings);
-  const Outcomes readable(etcd_outcomes(), settings.options);
-  return talking_client(
-      [settings, tokens](const ClientPlace& place) {
+  const ResponseClassifier readable(etcd_outcomes(), settings.options);
+  return session_client(
+      [settings, tokens](const ClientContext& place) {
         return std::make_shared<EtcdConversation>(place, settings, tokens);
       },
       settings.run);

@@ -35,7 +35,7 @@ constexpr int unauthorized = 401;
 struct HttpTemplates {
   std::map<std::string, HttpTemplate> requests;  // by the type of the workload's request
   std::map<std::string, std::string> answers;    // for each type, the path to what it returns
-  Outcomes outcomes;
+  ResponseClassifier outcomes;
   bool lists_202 = false;  // the manifest says what that status means
   std::shared_ptr<PageJoiner> pages = std::make_shared<PageJoiner>();  // of all clients
   std::shared_ptr<CasResponses> cas = std::make_shared<CasResponses>();
@@ -43,9 +43,10 @@ struct HttpTemplates {
 
 HttpTemplates templates_of(const ClientSettings& settings) {
   const Options& options = settings.options;
-  HttpTemplates templates{{}, {}, Outcomes(http_outcomes(), options)};
-  static constexpr OutcomeRow all_done[] = {{"xxx", Meaning::done, ""}};
-  templates.lists_202 = Outcomes(all_done, options).of({"202"}) != Meaning::done;
+  HttpTemplates templates{{}, {}, ResponseClassifier(http_outcomes(), options)};
+  static constexpr OutcomeRow all_done[] = {{"xxx", ResponseClass::done, ""}};
+  templates.lists_202 =
+      ResponseClassifier(all_done, options).classify({"202"}) != ResponseClass::done;
   if (settings.sends_raw_requests) {  // they share the headers and the login of this template
     ClientSettings with_request = settings;
     with_request.options.set("read", "GET /");
@@ -82,44 +83,45 @@ bool is_self_delimiting(const std::string& text) {
   }
 }
 
-class HttpConversation final : public Conversation {
+class HttpConversation final : public ProtocolSession {
  public:
-  HttpConversation(const ClientPlace& place, ClientSettings settings,
+  HttpConversation(const ClientContext& place, ClientSettings settings,
                    std::shared_ptr<const HttpTemplates> templates)
       : place_(place),
         settings_(std::move(settings)),
         templates_(std::move(templates)),
         wire_(place, settings_) {}
 
-  asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
+  asio::awaitable<Value> invoke(const std::string& node, const Value& body) override {
     pages_read_ = 0;
     if (settings_.sends_raw_requests) co_return co_await ask_raw(node, body);
     const std::string type = body.string_or("type", "");
     const auto found = templates_->requests.find(type);
-    if (found == templates_->requests.end()) co_return not_served(body);
+    if (found == templates_->requests.end()) co_return unsupported_response(body);
     const NodeAddress address = client_address(place_, settings_, node);
     const bool is_conditional = type == "cas" && found->second.uses("etag");
-    if (is_conditional && !templates_->requests.contains("read")) co_return not_served(body);
-    HttpAnswer current;
+    if (is_conditional && !templates_->requests.contains("read"))
+      co_return unsupported_response(body);
+    HttpResponse current;
     if (is_conditional) {
       const HttpRequest read = templates_->requests.at("read").request(body);
       co_await wire_.connect(address);
-      lacks("no response to the read before the conditional write");
+      set_unsent_reason("no response to the read before the conditional write");
       try {
         current = co_await fetch_value(node, read);
         if (std::optional<Value> obstacle = obstacle_to_cas(body, current)) co_return *obstacle;
-      } catch (const StrangeAnswer& error) {
-        throw LostPeer(error.what());  // nothing was written, so the operation has failed
+      } catch (const ProtocolError& error) {
+        throw ConnectionLost(error.what());  // nothing was written, so the operation has failed
       }
     }
     const HttpRequest request = found->second.request(body, current.etag);
     co_await wire_.connect(address);
-    leaves();
+    mark_sent();
     if (type == "read" && reads_whole_list()) co_return co_await read_pages(node, address, request);
     if (!is_conditional && (type == "cas" || type == "write")) {
       co_return co_await update_register(body, request);
     }
-    HttpAnswer answer;
+    HttpResponse answer;
     if (returns_value(type)) {
       answer = co_await fetch_value(node, request);
     } else {
@@ -127,7 +129,7 @@ class HttpConversation final : public Conversation {
     }
     // The ETag also changes when the same value is written again, so this says nothing of the
     // value.
-    if (is_conditional && meaning_of(answer) == Meaning::differs) {
+    if (is_conditional && meaning_of(answer) == ResponseClass::differs) {
       co_return rejection(ErrorCode::txn_conflict, answer);
     }
     co_return answer_of(type, answer);
@@ -155,10 +157,10 @@ class HttpConversation final : public Conversation {
     const std::string type = body.string_or("type", "");
     CasResponses& responses = *templates_->cas;
     const CasResponses::Update update = responses.begin(body);
-    const HttpAnswer answer = co_await exchange(wire_, request);
+    const HttpResponse answer = co_await exchange(wire_, request);
     Value result = answer_of(type, answer);
     const auto is_acknowledged = [&] { return result.string_or("type", "") != "error"; };
-    if (type == "cas" && meaning_of(answer) == Meaning::differs) responses.note_refusal();
+    if (type == "cas" && meaning_of(answer) == ResponseClass::differs) responses.note_refusal();
     if (type == "cas" && is_acknowledged() && templates_->answers.at(type).empty() &&
         !responses.acknowledges(update, answer.body)) {
       result = rejection(ErrorCode::crash, answer);
@@ -176,7 +178,7 @@ class HttpConversation final : public Conversation {
     std::set<std::string> visited;
     const std::uint64_t version = templates_->pages->version();
     while (true) {
-      const HttpAnswer answer = co_await fetch_value(node, request);
+      const HttpResponse answer = co_await fetch_value(node, request);
       const bool follows_empty_page = !pages.empty() && pages.back().empty();
       const bool is_past_end = answer.status == 400 || answer.status == 404 || answer.status == 416;
       if (follows_empty_page && is_past_end) break;
@@ -199,7 +201,7 @@ class HttpConversation final : public Conversation {
       co_await wire_.connect(address);
     }
     const Value elements = templates_->pages->join(std::move(pages), version, ids);
-    co_return workload_answer(settings_.workload, "read", elements);
+    co_return workload_response(settings_.workload, "read", elements);
   }
 
   asio::awaitable<Value> ask_raw(const std::string& node, const Value& body) {
@@ -210,27 +212,27 @@ class HttpConversation final : public Conversation {
     } catch (const std::invalid_argument& error) {
       mistake = error.what();
     }
-    if (!mistake.empty()) co_return refusal(ErrorCode::malformed_request, mistake);
+    if (!mistake.empty()) co_return error_response_body(ErrorCode::malformed_request, mistake);
     const NodeAddress address = client_address(place_, settings_, node);
     co_await wire_.connect(address);
-    leaves();
-    const HttpAnswer answer = co_await fetch_value(node, request);
-    const Meaning meaning = meaning_of(answer);
-    if (meaning != Meaning::done) co_return rejection(error_of(meaning), answer);
-    co_return raw_http_answer(body, answer);
+    mark_sent();
+    const HttpResponse answer = co_await fetch_value(node, request);
+    const ResponseClass meaning = meaning_of(answer);
+    if (meaning != ResponseClass::done) co_return rejection(error_of(meaning), answer);
+    co_return raw_http_response(body, answer);
   }
 
-  Meaning meaning_of(const HttpAnswer& answer) const {
-    return templates_->outcomes.of({std::to_string(answer.status)});
+  ResponseClass meaning_of(const HttpResponse& answer) const {
+    return templates_->outcomes.classify({std::to_string(answer.status)});
   }
 
   // A body without a length looks the same if the server died while sending it: "123" may arrive as
   // "12", or as nothing. Such a body counts only if the server is known to have kept running.
-  asio::awaitable<HttpAnswer> fetch_value(const std::string& node, const HttpRequest& request) {
+  asio::awaitable<HttpResponse> fetch_value(const std::string& node, const HttpRequest& request) {
     const auto& restarts_of = settings_.run->restarts_of;
     const int restarts = restarts_of ? restarts_of(node) : 0;
-    HttpAnswer answer = co_await exchange(wire_, request);
-    if (!answer.has_no_length || meaning_of(answer) != Meaning::done ||
+    HttpResponse answer = co_await exchange(wire_, request);
+    if (!answer.has_no_length || meaning_of(answer) != ResponseClass::done ||
         is_self_delimiting(answer.body)) {
       co_return answer;
     }
@@ -241,7 +243,7 @@ class HttpConversation final : public Conversation {
       has_stopped = true;
     }
     if (has_stopped || (restarts_of && restarts_of(node) != restarts)) {
-      throw LostPeer("the server stopped during a response without a length");
+      throw ConnectionLost("the server stopped during a response without a length");
     }
     co_return answer;
   }
@@ -253,13 +255,14 @@ class HttpConversation final : public Conversation {
   }
 
   // Why the conditional write is not sent. Every such error is definite.
-  std::optional<Value> obstacle_to_cas(const Value& body, const HttpAnswer& read) const {
-    const Meaning meaning = meaning_of(read);
-    if (meaning != Meaning::done || read.status == partial_content) {
-      return rejection(meaning == Meaning::missing ? error_of(meaning) : ErrorCode::abort, read);
+  std::optional<Value> obstacle_to_cas(const Value& body, const HttpResponse& read) const {
+    const ResponseClass meaning = meaning_of(read);
+    if (meaning != ResponseClass::done || read.status == partial_content) {
+      return rejection(meaning == ResponseClass::missing ? error_of(meaning) : ErrorCode::abort,
+                       read);
     }
     if (unquoted_integer(value_in(read.body, "read")) != body.field_or_nil("from")) {
-      return refusal(ErrorCode::precondition_failed, "the current value is different");
+      return error_response_body(ErrorCode::precondition_failed, "the current value is different");
     }
     if (!read.etag.empty() && !read.etag.starts_with("W/")) return std::nullopt;
     const std::string cause =
@@ -268,22 +271,24 @@ class HttpConversation final : public Conversation {
             : fmt::format("the ETag {} is weak, and If-Match needs a strong one", read.etag);
     settings_.run->note_rejection("cannot compare and set on", wire_.node(), cause,
                                   "have the server send a strong ETag, or remove `client.cas`");
-    return refusal(ErrorCode::abort, cause);
+    return error_response_body(ErrorCode::abort, cause);
   }
 
-  Value answer_of(const std::string& type, const HttpAnswer& answer) const {
+  Value answer_of(const std::string& type, const HttpResponse& answer) const {
     // These workloads give an accepted request time to take effect.
     const bool is_promise =
         answer.status == accepted_for_later && type == "add" &&
         (settings_.workload == "exactly_once" || settings_.workload == "delivery");
-    const Meaning meaning =
-        is_promise && !templates_->lists_202 ? Meaning::done : meaning_of(answer);
+    const ResponseClass meaning =
+        is_promise && !templates_->lists_202 ? ResponseClass::done : meaning_of(answer);
     const bool is_part = answer.status == partial_content && (type == "read" || type == "dequeue");
-    if (is_part) return refusal(ErrorCode::crash, "status 206: only a part of the value");
-    if (type == "transfer" && answer.status == payment_required && meaning == Meaning::unknown) {
+    if (is_part)
+      return error_response_body(ErrorCode::crash, "status 206: only a part of the value");
+    if (type == "transfer" && answer.status == payment_required &&
+        meaning == ResponseClass::unknown) {
       return rejection(ErrorCode::precondition_failed, answer);
     }
-    if (meaning != Meaning::done) return rejection(error_of(meaning), answer);
+    if (meaning != ResponseClass::done) return rejection(error_of(meaning), answer);
     if (type == "transfer" && reports_lack_of_funds(answer.body)) {
       return rejection(ErrorCode::precondition_failed, answer);
     }
@@ -298,12 +303,12 @@ class HttpConversation final : public Conversation {
     if ((type == "acquire" || type == "generate") && reports_failure(answer.body)) {
       return rejection(ErrorCode::crash, answer);
     }
-    const bool says_duplicate = !returns_value(type) && speaks_of_duplicate(answer.body);
+    const bool says_duplicate = !returns_value(type) && mentions_duplicate(answer.body);
     if (is_error_text(answer.body) && !says_duplicate) {
       const bool is_missing = may_find_nothing(type) &&
                               strings::contains_any(strings::lower_case(answer.body),
                                                     {"no rows", "key not found", "no such key"});
-      return is_missing ? workload_answer(settings_.workload, type, Value())
+      return is_missing ? workload_response(settings_.workload, type, Value())
                         : rejection(ErrorCode::crash, answer);
     }
     if (returns_value(type)) {
@@ -313,11 +318,11 @@ class HttpConversation final : public Conversation {
       const bool is_placeholder = value == Value(0) || value == Value(-1) || value == Value("");
       if (is_placeholder && may_find_nothing(type) && reports_no_value(answer.body))
         value = Value();
-      return workload_answer(settings_.workload, type,
-                             type == "acquire" ? unquoted_integer(value) : value);
+      return workload_response(settings_.workload, type,
+                               type == "acquire" ? unquoted_integer(value) : value);
     }
     if (const std::string& path = templates_->answers.at(type); !path.empty()) {
-      const Value sign = pick(Value(answer.body), path).value_or(Value());
+      const Value sign = value_at_json_path(Value(answer.body), path).value_or(Value());
       const bool has_changed_no_row = type == "cas" && sign == Value(0);
       const bool says_no = sign.is_string() &&
                            strings::contains_any(strings::lower_case(sign.as_string()),
@@ -329,13 +334,13 @@ class HttpConversation final : public Conversation {
                ((type == "cas" || type == "release") && reports_no_change(answer.body))) {
       return rejection(ErrorCode::crash, answer);
     }
-    return workload_answer(settings_.workload, type, Value());
+    return workload_response(settings_.workload, type, Value());
   }
 
-  Value rejection(ErrorCode code, const HttpAnswer& answer) const {
+  Value rejection(ErrorCode code, const HttpResponse& answer) const {
     // `client.refusals` says that these had no effect. They still mean that nobody was served.
     const bool is_unavailable = answer.status >= 500 || answer.status == 429;
-    if (is_unavailable && meaning_of(answer) == Meaning::refused) {
+    if (is_unavailable && meaning_of(answer) == ResponseClass::refused) {
       code = ErrorCode::temporarily_unavailable;
     }
     if (answer.location.empty()) {
@@ -345,11 +350,11 @@ class HttpConversation final : public Conversation {
             wire_.node(), text,
             "`client.token`, `client.user` and `client.password`, or `client.headers`");
       }
-      return refusal(code, text);
+      return error_response_body(code, text);
     }
     Value::Map body =
-        refusal(code, fmt::format("status {}: redirected to {}, which is not followed",
-                                  answer.status, shown_body(answer.location)))
+        error_response_body(code, fmt::format("status {}: redirected to {}, which is not followed",
+                                              answer.status, shown_body(answer.location)))
             .as_map();
     const std::string leader = node_at(place_, settings_, answer.location);
     body.emplace_back("leader", leader.empty() ? answer.location : leader);
@@ -359,14 +364,14 @@ class HttpConversation final : public Conversation {
   // JSON where it is JSON, else the text itself; an empty body is null.
   Value value_in(const std::string& text, const std::string& type) const {
     if (text.empty()) return Value();
-    if (text.starts_with("\x1f\x8b")) throw StrangeAnswer("the response is compressed with gzip");
+    if (text.starts_with("\x1f\x8b")) throw ProtocolError("the response is compressed with gzip");
     const std::string& path = templates_->answers.at(type);
     Value value;
     try {
       value = parse_json(text);
     } catch (const JsonError&) {
       if (!path.empty() && (text.starts_with('{') || text.starts_with('['))) {
-        throw StrangeAnswer(fmt::format("expected valid JSON, but got {}", shown_body(text)));
+        throw ProtocolError(fmt::format("expected valid JSON, but got {}", shown_body(text)));
       }
       value = Value(text);
     }
@@ -375,18 +380,19 @@ class HttpConversation final : public Conversation {
     const std::string_view bare = strings::trim(text, " \r\n");
     if (type == "generate" && is_number && (!value.is_integer() || value.to_string() != bare))
       value = std::string(bare);
-    if (std::optional<Value> picked = pick(value, path)) {
+    if (std::optional<Value> picked = value_at_json_path(value, path)) {
       return settings_.workload == "bank" ? sorted_by_account(*picked, value, path)
                                           : *std::move(picked);
     }
-    if (may_find_nothing(type) && ends_in_nothing(value, path) && !reports_failure(text)) return {};
-    throw StrangeAnswer(fmt::format("expected field `{}` in {}", path, shown_body(text)));
+    if (may_find_nothing(type) && path_meets_empty_value(value, path) && !reports_failure(text))
+      return {};
+    throw ProtocolError(fmt::format("expected field `{}` in {}", path, shown_body(text)));
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   ClientSettings settings_;
   std::shared_ptr<const HttpTemplates> templates_;
-  Wire wire_;
+  ClientConnection wire_;
   std::size_t pages_read_ = 0;  // of the request in flight
 };
 
@@ -464,8 +470,8 @@ ClientMaker http_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);
   expect_user_for_password(settings);
   const auto templates = std::make_shared<const HttpTemplates>(templates_of(settings));
-  return talking_client(
-      [settings, templates](const ClientPlace& place) {
+  return session_client(
+      [settings, templates](const ClientContext& place) {
         return std::make_shared<HttpConversation>(place, settings, templates);
       },
       settings.run);

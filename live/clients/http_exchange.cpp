@@ -18,7 +18,7 @@
 namespace faultrig::live {
 namespace {
 
-std::string text_of(const HttpRequest& request, const Wire& wire) {
+std::string text_of(const HttpRequest& request, const ClientConnection& wire) {
   const TlsContext* const tls = wire.settings().tls.get();
   const bool has_name = tls != nullptr && !tls->server_name().empty();
   HttpRequest all;
@@ -31,7 +31,7 @@ std::string text_of(const HttpRequest& request, const Wire& wire) {
 }
 
 // What the servers of Go, nginx, Apache and Tomcat respond to plain text on a TLS port.
-bool asks_for_https(const HttpAnswer& answer) {
+bool asks_for_https(const HttpResponse& answer) {
   constexpr int bad_request = 400;
   constexpr std::string_view texts[] = {"HTTP request to an HTTPS server", "sent to HTTPS port",
                                         "plain HTTP to an SSL-enabled", "port requires TLS"};
@@ -53,7 +53,7 @@ void HttpRequest::set_header(const std::string& name, const std::string& value) 
   }
 }
 
-boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& request) {
+boost::asio::awaitable<HttpResponse> exchange(ClientConnection& wire, const HttpRequest& request) {
   const std::string text = text_of(request, wire);
   ClientRun& run = *wire.settings().run;
   const bool had_response = run.has_response;
@@ -68,13 +68,13 @@ boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& reque
       answer.feed(bytes);
     }
   } catch (const HttpError& error) {
-    throw StrangeAnswer(fmt::format("expected an HTTP response: {}", error.what()));
+    throw ProtocolError(fmt::format("expected an HTTP response: {}", error.what()));
   } catch (const boost::system::system_error& error) {
     if (error.code() != boost::asio::error::eof || !answer.end()) throw;
     has_no_length = true;
   }
-  HttpAnswer told{answer.status(), answer.body(), answer.header("Location"), answer.header("ETag"),
-                  has_no_length};
+  HttpResponse told{answer.status(), answer.body(), answer.header("Location"),
+                    answer.header("ETag"), has_no_length};
   told.link = answer.list_header("Link");
   if (wire.tls() == nullptr && asks_for_https(told)) {
     run.has_response = had_response;  // this one does not count
@@ -84,14 +84,15 @@ boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& reque
   co_return told;
 }
 
-boost::asio::awaitable<HttpAnswer> exchange_streamed(Wire& wire, const HttpRequest& request,
-                                                     std::chrono::milliseconds duration) {
+boost::asio::awaitable<HttpResponse> exchange_streamed(ClientConnection& wire,
+                                                       const HttpRequest& request,
+                                                       std::chrono::milliseconds duration) {
   const std::string text = text_of(request, wire);
   co_await wire.write(text);
   HttpAnswerReader answer({}, true);
   boost::asio::steady_timer timer(wire.socket().get_executor());
   // The timer may have fired, and its handler run, after this coroutine has ended.
-  const auto open_wire = std::make_shared<Wire*>(&wire);
+  const auto open_wire = std::make_shared<ClientConnection*>(&wire);
   try {
     while (!answer.is_whole()) {
       const bool had_header = answer.has_header();
@@ -105,12 +106,12 @@ boost::asio::awaitable<HttpAnswer> exchange_streamed(Wire& wire, const HttpReque
       });
     }
   } catch (const HttpError& error) {
-    throw StrangeAnswer(fmt::format("expected an HTTP response: {}", error.what()));
+    throw ProtocolError(fmt::format("expected an HTTP response: {}", error.what()));
   } catch (const boost::system::system_error&) {
     if (!answer.has_header()) throw;
   }
   wire.close();
-  HttpAnswer told{answer.status(), answer.body(), ""};
+  HttpResponse told{answer.status(), answer.body(), ""};
   co_return told;
 }
 

@@ -23,7 +23,7 @@ struct HttpRequest {
   void set_header(const std::string& name, const std::string& value);  // replaces an earlier one
 };
 
-struct HttpAnswer {
+struct HttpResponse {
   int status = 0;
   std::string body;
   std::string location;  // the target of a redirect
@@ -34,12 +34,13 @@ struct HttpAnswer {
 };
 
 // Sends the request over an open connection and returns the response. Throws
-// boost::system::system_error, or `StrangeAnswer` for invalid HTTP or a body above 64 MiB.
-boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& request);
+// boost::system::system_error, or `ProtocolError` for invalid HTTP or a body above 64 MiB.
+boost::asio::awaitable<HttpResponse> exchange(ClientConnection& wire, const HttpRequest& request);
 
 // The same for a response that does not end: returns what has arrived of its body `duration` after
 // its header, and closes the connection. The body may end anywhere.
-boost::asio::awaitable<HttpAnswer> exchange_streamed(Wire& wire, const HttpRequest& request,
-                                                     std::chrono::milliseconds duration);
+boost::asio::awaitable<HttpResponse> exchange_streamed(ClientConnection& wire,
+                                                       const HttpRequest& request,
+                                                       std::chrono::milliseconds duration);
 
 }  // namespace faultrig::live

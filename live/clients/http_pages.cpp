@@ -48,7 +48,8 @@ std::string next_in_body(const std::string& text) {
     const Value body = parse_json(text);
     for (const char* path : {"next", "links.next", "links.next.href", "_links.next.href",
                              "next_page_url", "paging.next", "pagination.next", "nextLink"}) {
-      const Value url = pick(body, path).value_or(body.field_or_nil("@odata.nextLink"));
+      const Value url =
+          value_at_json_path(body, path).value_or(body.field_or_nil("@odata.nextLink"));
       if (!url.is_string()) continue;
       const std::string& found = url.as_string();
       if (is_absolute_url(found) || found.starts_with('/') || found.starts_with('?')) return found;
@@ -70,7 +71,7 @@ Value::List without_repeated_rows(const Value::List& elements, const Value::List
 
 }  // namespace
 
-std::string next_page_of(const HttpAnswer& answer, const std::string& target) {
+std::string next_page_of(const HttpResponse& answer, const std::string& target) {
   std::string url = next_in_link_header(answer.link);
   if (url.empty()) url = next_in_body(answer.body);
   url.erase(std::min(url.find('#'), url.size()));
@@ -92,7 +93,8 @@ Value::List row_ids_in(const std::string& body, const std::string& path) {
     const Value page = parse_json(body);
     for (const char* name : {".id", "._id", ".uuid", ".pk", ".ID", ".Id"}) {
       const std::string id_path = path.substr(0, rows_end + 1) + name;
-      const Value ids = id_path == path ? Value() : pick(page, id_path).value_or(Value());
+      const Value ids =
+          id_path == path ? Value() : value_at_json_path(page, id_path).value_or(Value());
       if (ids.is_list() && std::ranges::count(ids.as_list(), Value()) == 0) return ids.as_list();
     }
   } catch (const JsonError&) {

@@ -13,7 +13,7 @@ namespace faultrig::live {
 // The path and query of the next page, from a Link header (RFC 8288) or from a URL in one of the
 // usual fields of the body; empty on the last page. `target` is the request that was answered. The
 // host of a URL is ignored, so a request never leaves the node under test.
-std::string next_page_of(const HttpAnswer& answer, const std::string& target);
+std::string next_page_of(const HttpResponse& answer, const std::string& target);
 
 // The ID of each row from which `path` picks an element, if the rows have a field such as `id`
 // beside it; otherwise empty.

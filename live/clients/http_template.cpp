@@ -220,16 +220,16 @@ HttpRequest HttpTemplate::request(const Value& body, const std::string& etag) co
   return request;
 }
 
-std::optional<Value> pick(const Value& value, std::string_view path) {
+std::optional<Value> value_at_json_path(const Value& value, std::string_view path) {
   Value::List found;
   bool is_list = false;
   if (!collect_picked(value, path, found, is_list)) return std::nullopt;
   return is_list ? Value(std::move(found)) : found.front();
 }
 
-bool ends_in_nothing(const Value& value, std::string_view path) {
+bool path_meets_empty_value(const Value& value, std::string_view path) {
   for (std::size_t end = 0; end != path.npos; end = path.find('.', end + 1)) {
-    const std::optional<Value> part = pick(value, path.substr(0, end));
+    const std::optional<Value> part = value_at_json_path(value, path.substr(0, end));
     if (!part) return false;
     if (part->is_nil() || *part == Value::list({}) || *part == Value::map({})) return true;
   }
@@ -240,7 +240,7 @@ bool returns_value(const std::string& type) {
   return type == "read" || type == "dequeue" || type == "generate" || type == "acquire";
 }
 
-Value workload_answer(const std::string& workload, const std::string& type, const Value& value) {
+Value workload_response(const std::string& workload, const std::string& type, const Value& value) {
   Value::Map body = {{"type", type + "_ok"}};
   if (type == "read" && workload == "bank") {
     Value::Map balances;

@@ -54,16 +54,16 @@ class HttpTemplate {
 
 // Returns the part of a value at a path such as "data.items.0.id", or nothing if a field or index
 // is missing. A `*` stands for every element of a list or map, and makes the result one flat list.
-std::optional<Value> pick(const Value& value, std::string_view path);
+std::optional<Value> value_at_json_path(const Value& value, std::string_view path);
 // Whether the path meets null, an empty list or an empty map before its end, as "items.0.id" does
 // in {"items": []}.
-bool ends_in_nothing(const Value& value, std::string_view path);
+bool path_meets_empty_value(const Value& value, std::string_view path);
 
 // Returns whether the response to a request of this type carries a value.
 bool returns_value(const std::string& type);
 // Wraps `value` in the success response that the workload expects for a request of this type. The
 // balances of `bank` may be a list, in the order of the accounts.
-Value workload_answer(const std::string& workload, const std::string& type, const Value& value);
+Value workload_response(const std::string& workload, const std::string& type, const Value& value);
 
 // The service that a template names before a colon, as in "db: SELECT 1"; empty if it names none.
 std::string service_of_template(const std::string& text);

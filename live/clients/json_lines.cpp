@@ -24,21 +24,21 @@ bool is_endpoint_name(std::string_view text) {
 
 [[noreturn]] void refuse_json_line(std::string_view what, std::string_view line) {
   constexpr std::size_t shown = 200;
-  throw StrangeAnswer(
+  throw ProtocolError(
       fmt::format("expected an answer as one JSON line, got {}: {}{}", what, printable(line, shown),
                   line.size() <= shown ? "" : fmt::format(" ({} bytes)", line.size())));
 }
 
-class JsonConversation final : public Conversation {
+class JsonConversation final : public ProtocolSession {
  public:
-  JsonConversation(const ClientPlace& place, ClientSettings settings,
+  JsonConversation(const ClientContext& place, ClientSettings settings,
                    std::shared_ptr<std::int64_t> last_id)
       : place_(place),
         settings_(std::move(settings)),
         last_id_(std::move(last_id)),
         wire_(place, settings_) {}
 
-  asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
+  asio::awaitable<Value> invoke(const std::string& node, const Value& body) override {
     id_ = ++*last_id_;
     name_ = fmt::format("c{}", process());
     wrong_dest_.clear();
@@ -48,7 +48,7 @@ class JsonConversation final : public Conversation {
     const NodeAddress address = settings_.port == 0 ? place_.network.address_of(node)
                                                     : client_address(place_, settings_, node);
     try {
-      lacks("not connected");
+      set_unsent_reason("not connected");
       // What came between two requests is not for us. Wire would take it for the connection's end.
       while (true) {
         received_.erase(0, received_.rfind('\n') + 1);
@@ -58,7 +58,7 @@ class JsonConversation final : public Conversation {
       }
       const bool is_new = co_await wire_.connect(address);
       if (is_new) received_.clear();
-      leaves();
+      mark_sent();
       co_await wire_.write(line);
       for (std::size_t searched = 0;;) {
         const std::size_t end = received_.find('\n', searched);
@@ -75,8 +75,8 @@ class JsonConversation final : public Conversation {
         if (!reply.is_nil()) co_return with_leader_resolved(reply);
       }
     } catch (const boost::system::system_error& error) {
-      if (!may_have_left()) throw LostPeer("cannot connect: " + error.code().message());
-      if (error.code() == asio::error::eof) throw LostPeer("connection closed by the node");
+      if (!may_have_been_sent()) throw ConnectionLost("cannot connect: " + error.code().message());
+      if (error.code() == asio::error::eof) throw ConnectionLost("connection closed by the node");
       throw;
     }
   }
@@ -121,10 +121,10 @@ class JsonConversation final : public Conversation {
     return Value(std::move(fields));
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   ClientSettings settings_;
   std::shared_ptr<std::int64_t> last_id_;  // shared, so that no two requests have the same
-  Wire wire_;
+  ClientConnection wire_;
   std::string received_;
   std::int64_t id_ = 0;     // of the current request
   std::string name_;        // under which it was sent
@@ -136,8 +136,8 @@ class JsonConversation final : public Conversation {
 ClientMaker json_lines_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);
   const auto last_id = std::make_shared<std::int64_t>(0);
-  return talking_client(
-      [settings, last_id](const ClientPlace& place) {
+  return session_client(
+      [settings, last_id](const ClientContext& place) {
         return std::make_shared<JsonConversation>(place, settings, last_id);
       },
       settings.run);

@@ -41,7 +41,7 @@ class LibrarySocket {
 
 // Calls `act` with this thread in the network namespace of the client's host, so that a library
 // opens its sockets there. The namespace is restored even if `act` throws. Throws EnvironmentError.
-inline void in_client_space(const ClientPlace& place, const std::function<void()>& act) {
+inline void in_client_namespace(const ClientContext& place, const std::function<void()>& act) {
   const int space = place.network.client_space(place.worker);
   if (space < 0) return act();
   inside_namespace(space, act);

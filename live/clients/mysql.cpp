@@ -120,7 +120,7 @@ const std::string& bundled_login_plugins() {
 // libmariadb accepts a certificate only for the address that it connects to. So we verify it on a
 // connection of our own, and have the library insist on its fingerprint. This is the beginning of
 // the connection phase of MySQL's protocol: Handshake, then SSLRequest.
-asio::awaitable<std::string> verified_fingerprint(Wire& wire, NodeAddress address,
+asio::awaitable<std::string> verified_fingerprint(ClientConnection& wire, NodeAddress address,
                                                   bool awaits_alert = false) {
   constexpr std::size_t header = 4, version_to_flags = 14, request_size = 32;
   constexpr char has_tls = 0x08;  // CLIENT_SSL, in the second byte of the flags
@@ -132,7 +132,7 @@ asio::awaitable<std::string> verified_fingerprint(Wire& wire, NodeAddress addres
     const std::string_view more = co_await wire.read();
     greeting += more;
   }
-  if (greeting[header] == '\xff') throw LostPeer(printable(greeting.substr(header + 1)));
+  if (greeting[header] == '\xff') throw ConnectionLost(printable(greeting.substr(header + 1)));
   const std::size_t flags =
       std::min(greeting.find('\0', header), greeting.size()) + version_to_flags;
   if (flags + 1 >= greeting.size() || (greeting[flags + 1] & has_tls) == 0) {
@@ -165,8 +165,8 @@ std::jthread handshake_watchdog(MYSQL* connection, std::chrono::milliseconds lim
 
 class MysqlSession final : public SqlSession {
  public:
-  MysqlSession(const ClientPlace& place, ClientSettings settings, MysqlLogin login,
-               Outcomes outcomes)
+  MysqlSession(const ClientContext& place, ClientSettings settings, MysqlLogin login,
+               ResponseClassifier outcomes)
       : place_(place),
         settings_(std::move(settings)),
         login_(std::move(login)),
@@ -320,7 +320,7 @@ class MysqlSession final : public SqlSession {
         ::mysql_real_escape_string(connection_, escaped.data(), text.data(), text.size()));
     return "'" + escaped + "'";
   }
-  std::string standby_question() override { return "SELECT @@read_only NOT IN ('0', 'OFF')"; }
+  std::string standby_query() override { return "SELECT @@read_only NOT IN ('0', 'OFF')"; }
   std::string generated_key() override { return "BIGINT AUTO_INCREMENT PRIMARY KEY"; }
   std::string upsert(const std::string& table, const std::string& key,
                      const std::string& value) override {
@@ -348,7 +348,7 @@ class MysqlSession final : public SqlSession {
     std::jthread watchdog;
     if (settings_.tls != nullptr) watchdog = handshake_watchdog(connection_, place_.timeout);
     const HiddenDatabaseVariables hidden;
-    in_client_space(place_, step);
+    in_client_namespace(place_, step);
   }
 
   void note_failed_login(const std::string& node) const {
@@ -368,8 +368,9 @@ class MysqlSession final : public SqlSession {
   [[noreturn]] void throw_error() {
     const unsigned number = ::mysql_errno(connection_);
     const std::string text = fmt::format("{} ({})", ::mysql_error(connection_), number);
-    const Meaning meaning = outcomes_.of({std::to_string(number), ::mysql_sqlstate(connection_)});
-    if (meaning == Meaning::unknown) socket_.hang_up();
+    const ResponseClass meaning =
+        outcomes_.classify({std::to_string(number), ::mysql_sqlstate(connection_)});
+    if (meaning == ResponseClass::unknown) socket_.hang_up();
     throw_sql_error(meaning, text, ::mysql_sqlstate(connection_));
   }
 
@@ -380,12 +381,12 @@ class MysqlSession final : public SqlSession {
     co_return to_read ? MYSQL_WAIT_READ : MYSQL_WAIT_WRITE;
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   ClientSettings settings_;
   MysqlLogin login_;
-  Outcomes outcomes_;
+  ResponseClassifier outcomes_;
   LibrarySocket socket_;
-  Wire probe_;
+  ClientConnection probe_;
   MYSQL* connection_ = nullptr;
 };
 
@@ -404,9 +405,9 @@ ClientMaker mysql_client(const ClientSettings& given) {
         fmt::format("unknown isolation level \"{}\" in `client.isolation`", login.isolation),
         "write read committed, repeatable read or serializable");
   }
-  const Outcomes outcomes(mysql_outcomes(), options);
+  const ResponseClassifier outcomes(mysql_outcomes(), options);
   return sql_client(settings, SqlDialect::mysql,
-                    [settings, login, outcomes](const ClientPlace& place) {
+                    [settings, login, outcomes](const ClientContext& place) {
                       return std::make_unique<MysqlSession>(place, settings, login, outcomes);
                     });
 }

@@ -35,7 +35,7 @@ struct NatsRefusal : std::runtime_error {
 
 class NatsWire {
  public:
-  NatsWire(const ClientPlace& place, const ClientSettings& settings)
+  NatsWire(const ClientContext& place, const ClientSettings& settings)
       : settings_(settings),
         wire_(place, settings),
         inboxes_(fmt::format("_INBOX.{}.", fmt::ptr(this))) {}
@@ -97,7 +97,7 @@ class NatsWire {
   // The server speaks first, in plain text, and says whether it offers TLS.
   asio::awaitable<void> negotiate_tls() {
     const NatsMessage greeting = co_await next();
-    if (greeting.kind != "INFO") throw LostPeer("the server did not begin with INFO");
+    if (greeting.kind != "INFO") throw ConnectionLost("the server did not begin with INFO");
     const Value info = parse_json(greeting.subject);
     const bool is_required = info.field_or_nil("tls_required") == Value(true);
     if (settings_.tls == nullptr) {
@@ -123,25 +123,25 @@ class NatsWire {
   }
 
   const ClientSettings& settings_;
-  Wire wire_;
+  ClientConnection wire_;
   NatsReader reader_;
   std::string inboxes_;  // what those of this connection begin with
   std::string inbox_;    // where the answer to the last question goes
   std::uint64_t questions_ = 0;
 };
 
-class NatsConversation final : public Conversation {
+class NatsConversation final : public ProtocolSession {
  public:
-  NatsConversation(const ClientPlace& place, ClientSettings settings)
+  NatsConversation(const ClientContext& place, ClientSettings settings)
       : place_(place),
         settings_(std::move(settings)),
         outcomes_(nats_outcomes(), settings_.options),
         wire_(place, settings_) {}
 
-  asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
+  asio::awaitable<Value> invoke(const std::string& node, const Value& body) override {
     const std::string type = body.string_or("type", "");
     const bool is_known = type == "add" || type == "read" || type == "generate";
-    if (!is_known) co_return not_served(body);
+    if (!is_known) co_return unsupported_response(body);
     std::string refused;
     ErrorCode code = ErrorCode::temporarily_unavailable;
     bool is_answer = false;  // after which the connection can go on
@@ -153,13 +153,14 @@ class NatsConversation final : public Conversation {
       co_return co_await publish(type, body);
     } catch (const NatsRefusal& error) {
       refused = error.what();
-      const bool is_certain = !may_have_left() || outcomes_.of({error.code}) == Meaning::refused;
+      const bool is_certain =
+          !may_have_been_sent() || outcomes_.classify({error.code}) == ResponseClass::refused;
       if (!is_certain) code = ErrorCode::crash;
       is_answer = error.code == std::to_string(no_responders);
     }
     has_stream_ = false;
     if (!is_answer) wire_.close();
-    co_return refusal(code, refused);
+    co_return error_response_body(code, refused);
   }
   void hang_up() override { wire_.close(); }
 
@@ -193,11 +194,11 @@ class NatsConversation final : public Conversation {
 
   asio::awaitable<Value> publish(std::string type, const Value& body) {
     const std::string data = type == "add" ? body.field_or_nil("element").to_string() : "null";
-    leaves();
+    mark_sent();
     const NatsMessage message = co_await wire_.ask(subject(), data);
     const Value told = heard(message);
     const Value& number = told.field_or_nil("seq");
-    if (!number.is_integer()) throw StrangeAnswer("expected the acknowledgement of a stream");
+    if (!number.is_integer()) throw ProtocolError("expected the acknowledgement of a stream");
     if (type == "add") co_return Value::map({{"type", "add_ok"}});
     co_return Value::map({{"type", "generate_ok"}, {"id", number}});
   }
@@ -232,9 +233,9 @@ class NatsConversation final : public Conversation {
     co_return Value::map({{"type", "read_ok"}, {"value", Value(std::move(elements))}});
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   ClientSettings settings_;
-  Outcomes outcomes_;
+  ResponseClassifier outcomes_;
   NatsWire wire_;
   bool has_stream_ = false;
 };
@@ -245,9 +246,9 @@ ClientMaker nats_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);
   expect_user_for_password(settings);
   declared::client().at("replicas").integer(settings.options);  // refused here, with its place
-  const Outcomes readable(nats_outcomes(), settings.options);
-  return talking_client(
-      [settings](const ClientPlace& place) {
+  const ResponseClassifier readable(nats_outcomes(), settings.options);
+  return session_client(
+      [settings](const ClientContext& place) {
         return std::make_shared<NatsConversation>(place, settings);
       },
       settings.run);
@@ -265,7 +266,7 @@ constexpr std::size_t longest_message = std::size_t{64} << 20;
 std::size_t nats_size(std::string_view digits) {
   const auto size = whole<std::size_t>(digits);
   if (!size || *size > longest_message) {
-    throw StrangeAnswer(
+    throw ProtocolError(
         fmt::format("expected the size of a NATS message, got {}", printable(digits)));
   }
   return *size;
@@ -287,14 +288,14 @@ std::optional<NatsMessage> NatsReader::next() {
   const std::string_view rest = std::string_view(received_).substr(at_);
   const std::size_t end = rest.find("\r\n");
   if (end == std::string_view::npos || end > longest_line) {
-    if (rest.size() > longest_line) throw StrangeAnswer("a NATS protocol line does not end");
+    if (rest.size() > longest_line) throw ProtocolError("a NATS protocol line does not end");
     received_.erase(0, at_);
     at_ = 0;
     return std::nullopt;
   }
   const std::string_view line = rest.substr(0, end);
   const std::vector<std::string_view> words = strings::words(line, " \t");
-  if (words.empty()) throw StrangeAnswer("a NATS protocol line is empty");
+  if (words.empty()) throw ProtocolError("a NATS protocol line is empty");
   NatsMessage message{std::string(words[0]), "", 0, ""};
   const bool has_header = message.kind == "HMSG";
   if (message.kind != "MSG" && !has_header) {
@@ -303,11 +304,11 @@ std::optional<NatsMessage> NatsReader::next() {
     return message;
   }
   if (words.size() < (has_header ? 5U : 4U)) {
-    throw StrangeAnswer(fmt::format("expected a NATS message, got {}", printable(line)));
+    throw ProtocolError(fmt::format("expected a NATS message, got {}", printable(line)));
   }
   const std::size_t size = nats_size(words.back());
   const std::size_t header = has_header ? nats_size(words[words.size() - 2]) : 0;
-  if (header > size) throw StrangeAnswer("a NATS header is longer than its message");
+  if (header > size) throw ProtocolError("a NATS header is longer than its message");
   if (rest.size() < end + 2 + size + 2) return std::nullopt;
   message.subject = words[1];
   message.status = status_in(rest.substr(end + 2, header));

@@ -28,7 +28,7 @@ struct NatsMessage {
 class NatsReader {
  public:
   void feed(std::string_view bytes) { received_ += bytes; }
-  // Returns the next complete message, if there is one. Throws `StrangeAnswer` for malformed input.
+  // Returns the next complete message, if there is one. Throws `ProtocolError` for malformed input.
   std::optional<NatsMessage> next();
 
  private:

@@ -51,8 +51,8 @@ void read_node_addresses(ClientSettings& settings) {
   }
 }
 
-std::string node_at(const ClientPlace& place, const ClientSettings& settings, std::string_view host,
-                    std::uint16_t port) {
+std::string node_at(const ClientContext& place, const ClientSettings& settings,
+                    std::string_view host, std::uint16_t port) {
   const auto nodes_called = [&](std::string_view name) {
     std::vector<std::string> found = settings.nodes;
     std::erase_if(found, [&](const std::string& node) {
@@ -78,7 +78,7 @@ std::string node_at(const ClientPlace& place, const ClientSettings& settings, st
   return found.size() == 1 ? found.front() : "";
 }
 
-std::string node_at(const ClientPlace& place, const ClientSettings& settings,
+std::string node_at(const ClientContext& place, const ClientSettings& settings,
                     std::string_view url) {
   if (const std::size_t scheme = url.find("//"); scheme != url.npos) url.remove_prefix(scheme + 2);
   url = url.substr(0, url.find_first_of("/?#"));
@@ -87,13 +87,14 @@ std::string node_at(const ClientPlace& place, const ClientSettings& settings,
   return node_at(place, settings, url.substr(0, colon), port.value_or(0));
 }
 
-std::string name_of_server(const ClientPlace& place, const ClientSettings& settings,
+std::string name_of_server(const ClientContext& place, const ClientSettings& settings,
                            const NodeAddress& address) {
   const std::string node = node_at(place, settings, address.ip, address.port);
   return node.empty() ? address.ip : node;
 }
 
-std::vector<std::string> certificate_names(const ClientPlace& place, const ClientSettings& settings,
+std::vector<std::string> certificate_names(const ClientContext& place,
+                                           const ClientSettings& settings,
                                            const NodeAddress& address) {
   if (!settings.tls->server_name().empty()) return {settings.tls->server_name()};
   std::vector<std::string> names = {name_of_server(place, settings, address)};

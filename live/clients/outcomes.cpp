@@ -16,9 +16,10 @@ bool fits(std::string_view pattern, std::string_view code) {
 
 }  // namespace
 
-Outcomes::Outcomes(OutcomeTable table, const Options& options) : table_(table) {
-  constexpr std::pair<const char*, Meaning> lists[] = {
-      {"done", Meaning::done}, {"refusals", Meaning::refused}, {"unknown", Meaning::unknown}};
+ResponseClassifier::ResponseClassifier(OutcomeTable table, const Options& options) : table_(table) {
+  constexpr std::pair<const char*, ResponseClass> lists[] = {{"done", ResponseClass::done},
+                                                             {"refusals", ResponseClass::refused},
+                                                             {"unknown", ResponseClass::unknown}};
   for (const auto& [name, meaning] : lists) {
     if (!options.has(name)) continue;
     const Value& codes = options.entries().at(name).value;
@@ -39,7 +40,7 @@ Outcomes::Outcomes(OutcomeTable table, const Options& options) : table_(table) {
   }
 }
 
-Meaning Outcomes::of(std::initializer_list<std::string_view> codes) const {
+ResponseClass ResponseClassifier::classify(std::initializer_list<std::string_view> codes) const {
   for (const std::string_view code : codes) {
     for (const Told& told : told_) {
       if (fits(told.code, code)) return told.meaning;
@@ -50,21 +51,21 @@ Meaning Outcomes::of(std::initializer_list<std::string_view> codes) const {
       if (fits(row.code, code)) return row.meaning;
     }
   }
-  return Meaning::unknown;
+  return ResponseClass::unknown;
 }
 
-ErrorCode error_of(Meaning meaning) {
+ErrorCode error_of(ResponseClass meaning) {
   switch (meaning) {
-    case Meaning::refused:
+    case ResponseClass::refused:
       return ErrorCode::abort;
-    case Meaning::conflict:
+    case ResponseClass::conflict:
       return ErrorCode::txn_conflict;
-    case Meaning::missing:
+    case ResponseClass::missing:
       return ErrorCode::key_does_not_exist;
-    case Meaning::differs:
+    case ResponseClass::differs:
       return ErrorCode::precondition_failed;
-    case Meaning::done:
-    case Meaning::unknown:
+    case ResponseClass::done:
+    case ResponseClass::unknown:
       break;
   }
   return ErrorCode::crash;
@@ -76,23 +77,23 @@ OutcomeTable etcd_outcomes() {
   static constexpr std::string_view proposing = "v3_server.go: said instead of proposing it";
   static constexpr std::string_view entering = "api/v3rpc/interceptor.go: said before it is served";
   static constexpr OutcomeRow rows[] = {
-      {"etcdserver: mvcc: database space exceeded", Meaning::unknown,
+      {"etcdserver: mvcc: database space exceeded", ResponseClass::unknown,
        "apply/quota.go: applied first, then answered so when the room is used up"},
-      {"etcdserver: key is not provided", Meaning::refused, checked},
-      {"etcdserver: too many operations in txn request", Meaning::refused, checked},
-      {"etcdserver: duplicate key given in txn request", Meaning::refused, checked},
-      {"etcdserver: request is too large", Meaning::refused, proposing},
-      {"etcdserver: too many requests", Meaning::refused, proposing},
-      {"etcdserver: not capable", Meaning::refused, entering},
-      {"etcdserver: rpc not supported for learner", Meaning::refused, entering},
-      {"etcdserver: permission denied", Meaning::refused,
+      {"etcdserver: key is not provided", ResponseClass::refused, checked},
+      {"etcdserver: too many operations in txn request", ResponseClass::refused, checked},
+      {"etcdserver: duplicate key given in txn request", ResponseClass::refused, checked},
+      {"etcdserver: request is too large", ResponseClass::refused, proposing},
+      {"etcdserver: too many requests", ResponseClass::refused, proposing},
+      {"etcdserver: not capable", ResponseClass::refused, entering},
+      {"etcdserver: rpc not supported for learner", ResponseClass::refused, entering},
+      {"etcdserver: permission denied", ResponseClass::refused,
        "apply/apply_auth.go: checked before it is applied"},
-      {"etcdserver: mvcc: required revision has been compacted", Meaning::refused,
+      {"etcdserver: mvcc: required revision has been compacted", ResponseClass::refused,
        "mvcc/kvstore.go: checked before it is read or compacted"},
-      {"3", Meaning::refused, "gRPC, statuscodes.md: INVALID_ARGUMENT"},
-      {"7", Meaning::refused, "gRPC, statuscodes.md: PERMISSION_DENIED"},
-      {"12", Meaning::refused, "gRPC, statuscodes.md: UNIMPLEMENTED"},
-      {"16", Meaning::refused, "gRPC, statuscodes.md: UNAUTHENTICATED"},
+      {"3", ResponseClass::refused, "gRPC, statuscodes.md: INVALID_ARGUMENT"},
+      {"7", ResponseClass::refused, "gRPC, statuscodes.md: PERMISSION_DENIED"},
+      {"12", ResponseClass::refused, "gRPC, statuscodes.md: UNIMPLEMENTED"},
+      {"16", ResponseClass::refused, "gRPC, statuscodes.md: UNAUTHENTICATED"},
   };
   return rows;
 }
@@ -100,37 +101,39 @@ OutcomeTable etcd_outcomes() {
 // RFC 9110 is "HTTP Semantics".
 OutcomeTable http_outcomes() {
   static constexpr OutcomeRow rows[] = {
-      {"202", Meaning::unknown, "RFC 9110, 15.3.3: it might or might not be acted upon"},
-      {"207", Meaning::unknown, "RFC 4918, 13: the body says what came of each part"},
-      {"2xx", Meaning::done, "RFC 9110, 15.3"},
-      {"3xx", Meaning::unknown,
+      {"202", ResponseClass::unknown, "RFC 9110, 15.3.3: it might or might not be acted upon"},
+      {"207", ResponseClass::unknown, "RFC 4918, 13: the body says what came of each part"},
+      {"2xx", ResponseClass::done, "RFC 9110, 15.3"},
+      {"3xx", ResponseClass::unknown,
        "RFC 9110, 15.4: 303 answers what was carried out, others leave it open"},
-      {"400", Meaning::refused, "RFC 9110, 15.5.1: cannot or will not process it"},
-      {"401", Meaning::refused, "RFC 9110, 15.5.2: it has not been applied"},
-      {"403", Meaning::refused, "RFC 9110, 15.5.4: refuses to fulfil it"},
-      {"404", Meaning::missing, "RFC 9110, 15.5.5: there is no such resource"},
-      {"405", Meaning::refused, "RFC 9110, 15.5.6: the resource has no such method"},
-      {"407", Meaning::refused, "RFC 9110, 15.5.8: as 401, by a proxy"},
-      {"408", Meaning::unknown,
+      {"400", ResponseClass::refused, "RFC 9110, 15.5.1: cannot or will not process it"},
+      {"401", ResponseClass::refused, "RFC 9110, 15.5.2: it has not been applied"},
+      {"403", ResponseClass::refused, "RFC 9110, 15.5.4: refuses to fulfil it"},
+      {"404", ResponseClass::missing, "RFC 9110, 15.5.5: there is no such resource"},
+      {"405", ResponseClass::refused, "RFC 9110, 15.5.6: the resource has no such method"},
+      {"407", ResponseClass::refused, "RFC 9110, 15.5.8: as 401, by a proxy"},
+      {"408", ResponseClass::unknown,
        "RFC 9110, 15.5.9: speaks of an incomplete request, and ours was complete"},
-      {"409", Meaning::differs, "RFC 9110, 15.5.10: could not be completed as the resource is now"},
-      {"410", Meaning::missing, "RFC 9110, 15.5.11: the resource is gone for good"},
-      {"411", Meaning::refused, "RFC 9110, 15.5.12: refuses to accept it"},
-      {"412", Meaning::differs, "RFC 9110, 15.5.13: a condition is false, so it was not applied"},
-      {"413", Meaning::refused, "RFC 9110, 15.5.14: refuses to process it"},
-      {"414", Meaning::refused, "RFC 9110, 15.5.15: refuses to serve it"},
-      {"415", Meaning::refused, "RFC 9110, 15.5.16: refuses to serve it"},
-      {"421", Meaning::refused, "RFC 9110, 15.5.20: may be sent again, whatever its method"},
-      {"422", Meaning::refused, "RFC 9110, 15.5.21: could not process what it asks for"},
-      {"423", Meaning::refused, "RFC 4918, 11.3: the resource is locked"},
-      {"424", Meaning::refused, "RFC 4918, 11.4: could not be performed"},
-      {"425", Meaning::refused, "RFC 8470, 5.2: unwilling to process it so early"},
-      {"426", Meaning::refused, "RFC 9110, 15.5.22: refuses to perform it"},
-      {"428", Meaning::refused, "RFC 6585, 3: wants a condition first"},
-      {"429", Meaning::unknown, "RFC 6585, 4: does not say what became of this request"},
-      {"431", Meaning::refused, "RFC 6585, 5: unwilling to process it"},
-      {"451", Meaning::refused, "RFC 7725, 3: denies access"},
-      {"5xx", Meaning::unknown,
+      {"409", ResponseClass::differs,
+       "RFC 9110, 15.5.10: could not be completed as the resource is now"},
+      {"410", ResponseClass::missing, "RFC 9110, 15.5.11: the resource is gone for good"},
+      {"411", ResponseClass::refused, "RFC 9110, 15.5.12: refuses to accept it"},
+      {"412", ResponseClass::differs,
+       "RFC 9110, 15.5.13: a condition is false, so it was not applied"},
+      {"413", ResponseClass::refused, "RFC 9110, 15.5.14: refuses to process it"},
+      {"414", ResponseClass::refused, "RFC 9110, 15.5.15: refuses to serve it"},
+      {"415", ResponseClass::refused, "RFC 9110, 15.5.16: refuses to serve it"},
+      {"421", ResponseClass::refused, "RFC 9110, 15.5.20: may be sent again, whatever its method"},
+      {"422", ResponseClass::refused, "RFC 9110, 15.5.21: could not process what it asks for"},
+      {"423", ResponseClass::refused, "RFC 4918, 11.3: the resource is locked"},
+      {"424", ResponseClass::refused, "RFC 4918, 11.4: could not be performed"},
+      {"425", ResponseClass::refused, "RFC 8470, 5.2: unwilling to process it so early"},
+      {"426", ResponseClass::refused, "RFC 9110, 15.5.22: refuses to perform it"},
+      {"428", ResponseClass::refused, "RFC 6585, 3: wants a condition first"},
+      {"429", ResponseClass::unknown, "RFC 6585, 4: does not say what became of this request"},
+      {"431", ResponseClass::refused, "RFC 6585, 5: unwilling to process it"},
+      {"451", ResponseClass::refused, "RFC 7725, 3: denies access"},
+      {"5xx", ResponseClass::unknown,
        "RFC 9110, 15.6: 503, with Retry-After or without, does not say either"},
   };
   return rows;
@@ -141,22 +144,24 @@ OutcomeTable http_outcomes() {
 OutcomeTable mysql_outcomes() {
   static constexpr std::string_view rolled_back = "MySQL manual, InnoDB Error Handling";
   static constexpr OutcomeRow rows[] = {
-      {"1213", Meaning::conflict, "MySQL manual, InnoDB Error Handling: deadlock"},
-      {"1205", Meaning::conflict, "MySQL manual, InnoDB Error Handling: lock wait timeout"},
-      {"1020", Meaning::conflict, "MariaDB manual, innodb_snapshot_isolation"},
-      {"1114", Meaning::refused, "MySQL manual, InnoDB Error Handling: the table is full"},
-      {"1047", Meaning::refused, "Galera manual: the node is not prepared and takes no statements"},
-      {"1290", Meaning::refused, "MySQL manual, Server Error Message Reference: --read-only"},
-      {"1836", Meaning::refused, "MySQL manual, Server Error Message Reference: read-only mode"},
-      {"40003", Meaning::unknown, "SQL standard: statement completion unknown"},
-      {"40xxx", Meaning::conflict, "SQL standard: transaction rollback"},
-      {"21xxx", Meaning::refused, rolled_back},
-      {"22xxx", Meaning::refused, rolled_back},
-      {"23xxx", Meaning::refused, rolled_back},
-      {"25xxx", Meaning::refused, rolled_back},
-      {"28xxx", Meaning::refused, rolled_back},
-      {"3Dxxx", Meaning::refused, rolled_back},
-      {"42xxx", Meaning::refused, rolled_back},
+      {"1213", ResponseClass::conflict, "MySQL manual, InnoDB Error Handling: deadlock"},
+      {"1205", ResponseClass::conflict, "MySQL manual, InnoDB Error Handling: lock wait timeout"},
+      {"1020", ResponseClass::conflict, "MariaDB manual, innodb_snapshot_isolation"},
+      {"1114", ResponseClass::refused, "MySQL manual, InnoDB Error Handling: the table is full"},
+      {"1047", ResponseClass::refused,
+       "Galera manual: the node is not prepared and takes no statements"},
+      {"1290", ResponseClass::refused, "MySQL manual, Server Error Message Reference: --read-only"},
+      {"1836", ResponseClass::refused,
+       "MySQL manual, Server Error Message Reference: read-only mode"},
+      {"40003", ResponseClass::unknown, "SQL standard: statement completion unknown"},
+      {"40xxx", ResponseClass::conflict, "SQL standard: transaction rollback"},
+      {"21xxx", ResponseClass::refused, rolled_back},
+      {"22xxx", ResponseClass::refused, rolled_back},
+      {"23xxx", ResponseClass::refused, rolled_back},
+      {"25xxx", ResponseClass::refused, rolled_back},
+      {"28xxx", ResponseClass::refused, rolled_back},
+      {"3Dxxx", ResponseClass::refused, rolled_back},
+      {"42xxx", ResponseClass::refused, rolled_back},
   };
   return rows;
 }
@@ -165,7 +170,7 @@ OutcomeTable mysql_outcomes() {
 // of several servers may keep a message whose acknowledgement failed.
 OutcomeTable nats_outcomes() {
   static constexpr OutcomeRow rows[] = {
-      {"503", Meaning::refused, "NATS manual, Request-Reply: no responders, nobody got it"},
+      {"503", ResponseClass::refused, "NATS manual, Request-Reply: no responders, nobody got it"},
   };
   return rows;
 }
@@ -177,22 +182,22 @@ OutcomeTable nats_outcomes() {
 OutcomeTable postgres_outcomes() {
   static constexpr std::string_view taken_back = "Message Flow, Simple Query";
   static constexpr OutcomeRow rows[] = {
-      {"40001", Meaning::conflict, "Appendix A: serialization_failure"},
-      {"40P01", Meaning::conflict, "Appendix A: deadlock_detected"},
-      {"40003", Meaning::unknown, "Appendix A: statement_completion_unknown"},
-      {"08xxx", Meaning::unknown,
+      {"40001", ResponseClass::conflict, "Appendix A: serialization_failure"},
+      {"40P01", ResponseClass::conflict, "Appendix A: deadlock_detected"},
+      {"40003", ResponseClass::unknown, "Appendix A: statement_completion_unknown"},
+      {"08xxx", ResponseClass::unknown,
        "Appendix A: connection exception, 08007 transaction_resolution_unknown"},
-      {"57014", Meaning::refused, "Appendix A: query_canceled"},
-      {"0Axxx", Meaning::refused, taken_back},
-      {"2xxxx", Meaning::refused, taken_back},
-      {"3xxxx", Meaning::refused, taken_back},
-      {"40xxx", Meaning::refused, "Appendix A: transaction rollback"},
-      {"42xxx", Meaning::refused, taken_back},
-      {"44xxx", Meaning::refused, taken_back},
-      {"53xxx", Meaning::refused, taken_back},
-      {"54xxx", Meaning::refused, taken_back},
-      {"55xxx", Meaning::refused, taken_back},
-      {"P0xxx", Meaning::refused, taken_back},
+      {"57014", ResponseClass::refused, "Appendix A: query_canceled"},
+      {"0Axxx", ResponseClass::refused, taken_back},
+      {"2xxxx", ResponseClass::refused, taken_back},
+      {"3xxxx", ResponseClass::refused, taken_back},
+      {"40xxx", ResponseClass::refused, "Appendix A: transaction rollback"},
+      {"42xxx", ResponseClass::refused, taken_back},
+      {"44xxx", ResponseClass::refused, taken_back},
+      {"53xxx", ResponseClass::refused, taken_back},
+      {"54xxx", ResponseClass::refused, taken_back},
+      {"55xxx", ResponseClass::refused, taken_back},
+      {"P0xxx", ResponseClass::refused, taken_back},
   };
   return rows;
 }
@@ -203,13 +208,20 @@ OutcomeTable redis_outcomes() {
   static constexpr std::string_view before = "src/server.c, processCommand";
   static constexpr std::string_view elsewhere = "src/cluster.c, getNodeByQuery";
   static constexpr OutcomeRow rows[] = {
-      {"NOAUTH", Meaning::refused, before},       {"NOPERM", Meaning::refused, before},
-      {"OOM", Meaning::refused, before},          {"MISCONF", Meaning::refused, before},
-      {"NOREPLICAS", Meaning::refused, before},   {"READONLY", Meaning::refused, before},
-      {"MASTERDOWN", Meaning::refused, before},   {"LOADING", Meaning::refused, before},
-      {"BUSY", Meaning::refused, before},         {"MOVED", Meaning::refused, elsewhere},
-      {"ASK", Meaning::refused, elsewhere},       {"TRYAGAIN", Meaning::refused, elsewhere},
-      {"CROSSSLOT", Meaning::refused, elsewhere}, {"CLUSTERDOWN", Meaning::refused, elsewhere},
+      {"NOAUTH", ResponseClass::refused, before},
+      {"NOPERM", ResponseClass::refused, before},
+      {"OOM", ResponseClass::refused, before},
+      {"MISCONF", ResponseClass::refused, before},
+      {"NOREPLICAS", ResponseClass::refused, before},
+      {"READONLY", ResponseClass::refused, before},
+      {"MASTERDOWN", ResponseClass::refused, before},
+      {"LOADING", ResponseClass::refused, before},
+      {"BUSY", ResponseClass::refused, before},
+      {"MOVED", ResponseClass::refused, elsewhere},
+      {"ASK", ResponseClass::refused, elsewhere},
+      {"TRYAGAIN", ResponseClass::refused, elsewhere},
+      {"CROSSSLOT", ResponseClass::refused, elsewhere},
+      {"CLUSTERDOWN", ResponseClass::refused, elsewhere},
   };
   return rows;
 }

@@ -18,7 +18,7 @@
 namespace faultrig::live {
 
 // What a response code implies about the operation.
-enum class Meaning {
+enum class ResponseClass {
   done,
   refused,   // it had no effect, and never will
   conflict,  // refused because of a concurrent transaction
@@ -29,7 +29,7 @@ enum class Meaning {
 
 struct OutcomeRow {
   std::string_view code;  // "409", or "5xx", where x matches any character
-  Meaning meaning;
+  ResponseClass meaning;
   std::string_view source;
 };
 // The first matching row is used.
@@ -43,23 +43,23 @@ OutcomeTable mysql_outcomes();     // error numbers, SQLSTATE
 OutcomeTable nats_outcomes();      // statuses of messages that the server made
 
 // Classifies response codes by a protocol's table and the manifest's overrides.
-class Outcomes {
+class ResponseClassifier {
  public:
   // Throws UsageError, with the location, if an override in the manifest is not a valid list.
-  Outcomes(OutcomeTable table, const Options& options);
+  ResponseClassifier(OutcomeTable table, const Options& options);
   // Classifies a response by the first of its codes that is known. Pass the most specific first.
-  Meaning of(std::initializer_list<std::string_view> codes) const;
+  ResponseClass classify(std::initializer_list<std::string_view> codes) const;
 
  private:
   struct Told {
     std::string code;
-    Meaning meaning;
+    ResponseClass meaning;
   };
   std::vector<Told> told_;  // the manifest's overrides
   OutcomeTable table_;
 };
 
 // Returns the error code to report to the workload. Requires that `meaning` is not `done`.
-ErrorCode error_of(Meaning meaning);
+ErrorCode error_of(ResponseClass meaning);
 
 }  // namespace faultrig::live

@@ -60,7 +60,7 @@ using PostgresResult = std::unique_ptr<PGresult, FreeResult>;
 // The first line says what happened, the others what it may mean.
 [[noreturn]] void lose_postgres(const PGconn* connection) {
   const std::string why = ::PQerrorMessage(connection);
-  throw LostPeer(why.empty() ? "the connection was lost" : why.substr(0, why.find('\n')));
+  throw ConnectionLost(why.empty() ? "the connection was lost" : why.substr(0, why.find('\n')));
 }
 
 std::string as_postgres_word(std::string_view text) {
@@ -84,8 +84,8 @@ SqlType postgres_type(Oid type) {
 
 class PostgresSession final : public SqlSession {
  public:
-  PostgresSession(const ClientPlace& place, ClientSettings settings, std::string login,
-                  Outcomes outcomes)
+  PostgresSession(const ClientContext& place, ClientSettings settings, std::string login,
+                  ResponseClassifier outcomes)
       : place_(place),
         settings_(std::move(settings)),
         login_(std::move(login)),
@@ -173,8 +173,8 @@ class PostgresSession final : public SqlSession {
       take(*result, told, refused, code);
     }
     if (refused.empty()) co_return told;
-    const Meaning meaning = outcomes_.of({code});
-    if (meaning == Meaning::unknown) socket_.hang_up();
+    const ResponseClass meaning = outcomes_.classify({code});
+    if (meaning == ResponseClass::unknown) socket_.hang_up();
     throw_sql_error(meaning, refused, code);
   }
 
@@ -187,7 +187,7 @@ class PostgresSession final : public SqlSession {
     ::PQfreemem(made);
     return literal;
   }
-  std::string standby_question() override { return "SELECT pg_is_in_recovery()::int"; }
+  std::string standby_query() override { return "SELECT pg_is_in_recovery()::int"; }
   // Logical replication does not copy sequences, so serial keys would collide between writers.
   std::string generated_key() override {
     return "TEXT PRIMARY KEY DEFAULT md5(random()::text || clock_timestamp()::text)";
@@ -203,7 +203,7 @@ class PostgresSession final : public SqlSession {
  private:
   void connection_step(const std::function<void()>& step) const {
     const HiddenDatabaseVariables hidden;
-    in_client_space(place_, step);
+    in_client_namespace(place_, step);
   }
 
   void end() {
@@ -231,7 +231,7 @@ class PostgresSession final : public SqlSession {
     settings_.run->note_rejection("cannot establish TLS with",
                                   name_of_server(place_, settings_, address), error.what(),
                                   error.hint);
-    throw LostPeer(fmt::format("TLS: {}", error.what()));
+    throw ConnectionLost(fmt::format("TLS: {}", error.what()));
   }
 
   // A server that says why it rejects us was reached; otherwise there is no connection.
@@ -270,7 +270,7 @@ class PostgresSession final : public SqlSession {
       const char* severity = ::PQresultErrorField(&result, PG_DIAG_SEVERITY_NONLOCALIZED);
       if (severity == nullptr || std::string_view(severity) != "ERROR") {
         socket_.hang_up();
-        throw LostPeer(std::string(strings::trim_end(::PQresultErrorMessage(&result), "\n")));
+        throw ConnectionLost(std::string(strings::trim_end(::PQresultErrorMessage(&result), "\n")));
       }
       refused = std::string(strings::trim_end(::PQresultErrorMessage(&result), "\n"));
       const char* state = ::PQresultErrorField(&result, PG_DIAG_SQLSTATE);
@@ -295,12 +295,12 @@ class PostgresSession final : public SqlSession {
     }
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   ClientSettings settings_;
   std::string login_;
   std::string isolation_;  // empty: the server's default
   std::string node_;
-  Outcomes outcomes_;
+  ResponseClassifier outcomes_;
   LibrarySocket socket_;
   PGconn* connection_ = nullptr;
 };
@@ -331,9 +331,9 @@ ClientMaker postgres_client(const ClientSettings& given) {
   } else if (options.has("tls")) {
     login += " sslmode=disable";
   }
-  const Outcomes outcomes(postgres_outcomes(), options);
+  const ResponseClassifier outcomes(postgres_outcomes(), options);
   return sql_client(settings, SqlDialect::postgres,
-                    [settings, login, outcomes](const ClientPlace& place) {
+                    [settings, login, outcomes](const ClientContext& place) {
                       return std::make_unique<PostgresSession>(place, settings, login, outcomes);
                     });
 }

@@ -66,41 +66,42 @@ Value sql_value(const std::string& text, SqlType type) {
 
 Value type_of_answer(const Value& body) { return body.string_or("type", "") + "_ok"; }
 
-class RawSqlConversation final : public Conversation {
+class RawSqlConversation final : public ProtocolSession {
  public:
-  RawSqlConversation(const ClientPlace& place, ClientSettings settings,
+  RawSqlConversation(const ClientContext& place, ClientSettings settings,
                      std::unique_ptr<SqlSession> session)
       : place_(place), settings_(std::move(settings)), session_(std::move(session)) {}
 
-  boost::asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
+  boost::asio::awaitable<Value> invoke(const std::string& node, const Value& body) override {
     const Value& parameters = body.field_or_nil("params");
     if (!body.field_or_nil("sql").is_string() || !(parameters.is_nil() || parameters.is_list())) {
-      co_return refusal(ErrorCode::malformed_request,
-                        "an SQL request needs the string `sql`, and may have the list `params`");
+      co_return error_response_body(
+          ErrorCode::malformed_request,
+          "an SQL request needs the string `sql`, and may have the list `params`");
     }
     const bool is_mysql = settings_.options.text("protocol", "") == "mysql";
     BoundSql bound;
     Value answer;
     try {
       const NodeAddress address = client_address(place_, settings_, node);
-      lacks("not logged in");
+      set_unsent_reason("not logged in");
       co_await session_->connect(address);
       bound = bind_parameters(body.string_or("sql", ""),
                               parameters.is_list() ? parameters.as_list() : Value::List(),
                               is_mysql ? SqlDialect::mysql : SqlDialect::postgres,
                               [this](std::string_view text) { return session_->quoted(text); });
-      leaves();
+      mark_sent();
       const SqlRows result = co_await session_->run_and_commit(bound.text);
       answer = answer_with(body, result);
     } catch (const std::invalid_argument& error) {
-      answer = refusal(ErrorCode::malformed_request, error.what());
+      answer = error_response_body(ErrorCode::malformed_request, error.what());
     } catch (const SqlRefusal& error) {
       // An earlier statement may have committed, or left a transaction open.
-      if (bound.has_several_statements) throw LostPeer(error.what());
-      answer = refusal(!may_have_left()    ? ErrorCode::temporarily_unavailable
-                       : error.is_conflict ? ErrorCode::txn_conflict
-                                           : ErrorCode::abort,
-                       error.what());
+      if (bound.has_several_statements) throw ConnectionLost(error.what());
+      answer = error_response_body(!may_have_been_sent() ? ErrorCode::temporarily_unavailable
+                                   : error.is_conflict   ? ErrorCode::txn_conflict
+                                                         : ErrorCode::abort,
+                                   error.what());
     }
     co_return answer;
   }
@@ -109,8 +110,9 @@ class RawSqlConversation final : public Conversation {
  private:
   static Value answer_with(const Value& body, const SqlRows& result) {
     if (!result.is_query && body.field_or_nil(must_be_query) == Value(true)) {
-      return refusal(ErrorCode::malformed_request,
-                     "it is not a query; write a SELECT that returns the offending rows");
+      return error_response_body(
+          ErrorCode::malformed_request,
+          "it is not a query; write a SELECT that returns the offending rows");
     }
     Value::List rows;
     rows.reserve(result.rows.size());
@@ -127,7 +129,7 @@ class RawSqlConversation final : public Conversation {
                        {"changed", result.changed}});
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   ClientSettings settings_;
   std::unique_ptr<SqlSession> session_;
 };
@@ -166,7 +168,7 @@ HttpRequest raw_http_request(const Value& body, HttpRequest common) {
   return request;
 }
 
-Value raw_http_answer(const Value& body, const HttpAnswer& answer) {
+Value raw_http_response(const Value& body, const HttpResponse& answer) {
   Value::Map fields = {{"type", type_of_answer(body)}, {"status", answer.status}};
   try {
     fields.emplace_back("json", parse_json(answer.body));
@@ -184,7 +186,7 @@ std::vector<std::string> raw_redis_command(const Value& body) {
   return words;
 }
 
-Value raw_redis_answer(const Value& body, const Value& reply) {
+Value raw_redis_response(const Value& body, const Value& reply) {
   return Value::map({{"type", type_of_answer(body)}, {"value", with_numbers(reply)}});
 }
 
@@ -192,8 +194,8 @@ ClientMaker raw_sql_client(const ClientSettings& settings, SqlSessionMaker maker
   if (settings.options.boolean("primary", false)) {
     throw settings.options.error("primary", "`client.primary` does not apply to a Lua workload");
   }
-  return talking_client(
-      [settings, maker = std::move(maker)](const ClientPlace& place) {
+  return session_client(
+      [settings, maker = std::move(maker)](const ClientContext& place) {
         return std::make_shared<RawSqlConversation>(place, settings, maker(place));
       },
       settings.run);

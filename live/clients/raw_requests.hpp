@@ -26,11 +26,11 @@ Value with_numbers(const Value& value);
 // Builds the HTTP request that `body` describes. `common` has the headers of all requests. Throws
 // std::invalid_argument.
 HttpRequest raw_http_request(const Value& body, HttpRequest common);
-Value raw_http_answer(const Value& body, const HttpAnswer& answer);
+Value raw_http_response(const Value& body, const HttpResponse& answer);
 
 // Returns the arguments in the body's list `redis`, or none if it has no such list.
 std::vector<std::string> raw_redis_command(const Value& body);
-Value raw_redis_answer(const Value& body, const Value& reply);
+Value raw_redis_response(const Value& body, const Value& reply);
 
 // Each request is a transaction of its own. An error of the statement is ErrorCode::abort, unless
 // it is a conflict, and a rejected login is ErrorCode::temporarily_unavailable.

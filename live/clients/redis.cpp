@@ -74,7 +74,7 @@ std::string command_of(const Words& words) {
 
 class RedisWire {
  public:
-  RedisWire(const ClientPlace& place, const ClientSettings& settings) : wire_(place, settings) {}
+  RedisWire(const ClientContext& place, const ClientSettings& settings) : wire_(place, settings) {}
 
   // Whether the connection is new.
   asio::awaitable<bool> connect(NodeAddress address) {
@@ -83,14 +83,14 @@ class RedisWire {
     co_return is_new;
   }
 
-  // Throws RedisRefusal for an error, StrangeAnswer for what is no reply.
+  // Throws RedisRefusal for an error, ProtocolError for what is no reply.
   asio::awaitable<Value> run(Words words) {
     const std::string command = command_of(words);
     co_await wire_.write(command);
     while (true) {
       void* reply = nullptr;
       if (::redisReaderGetReply(reader_.get(), &reply) != REDIS_OK) {
-        throw StrangeAnswer(fmt::format("expected a Redis reply: {}", reader_->errstr));
+        throw ProtocolError(fmt::format("expected a Redis reply: {}", reader_->errstr));
       }
       if (reply != nullptr) {
         const std::unique_ptr<void, decltype(&::freeReplyObject)> owner(reply, ::freeReplyObject);
@@ -119,7 +119,7 @@ class RedisWire {
   struct FreeReader {
     void operator()(redisReader* reader) const { ::redisReaderFree(reader); }
   };
-  Wire wire_;
+  ClientConnection wire_;
   std::unique_ptr<redisReader, FreeReader> reader_;
 };
 
@@ -194,14 +194,14 @@ std::uint16_t sentinel_port_of(Options options, const std::string& node) {
   const auto given = options.entries().find("sentinel_port");
   if (given != options.entries().end() && given->second.value.is_map()) {
     const Value* const own = given->second.value.find(node);
-    options.set("sentinel_port", own == nullptr ? key.fallback : *own);
+    options.set("sentinel_port", own == nullptr ? key.default_value : *own);
   }
   return static_cast<std::uint16_t>(key.integer(options));
 }
 
-class RedisConversation final : public Conversation {
+class RedisConversation final : public ProtocolSession {
  public:
-  RedisConversation(const ClientPlace& place, ClientSettings settings, Words sentinel_login)
+  RedisConversation(const ClientContext& place, ClientSettings settings, Words sentinel_login)
       : place_(place),
         settings_(std::move(settings)),
         sentinel_(settings_.options.text("sentinel", "")),
@@ -214,9 +214,9 @@ class RedisConversation final : public Conversation {
         primary_(place, settings_),
         watcher_(place, settings_) {}
 
-  asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
+  asio::awaitable<Value> invoke(const std::string& node, const Value& body) override {
     const Words words = words_for(body);
-    if (words.empty()) co_return not_served(body);
+    if (words.empty()) co_return unsupported_response(body);
     std::optional<RedisServer> server = std::exchange(importer_, std::nullopt);
     // The importing server would serve any key of the slot, also one that has not reached it yet.
     const bool follows_ask =
@@ -232,7 +232,7 @@ class RedisConversation final : public Conversation {
       if (is_new && !login_.empty()) co_await primary_.log_in(login_);
       const Words asking = {"ASKING"};
       if (follows_ask) co_await primary_.run(asking);
-      leaves();
+      mark_sent();
       const Value told = co_await primary_.run(words);
       co_return answer_of(body, told);
     } catch (const RedisRefusal& error) {
@@ -253,8 +253,9 @@ class RedisConversation final : public Conversation {
       known_primary_ =
           is_cluster_ && code == "MOVED" ? redirect_in(refused, address.ip) : std::nullopt;
     }
-    if (!may_have_left()) primary_.close();  // it may not be logged in
-    co_return refusal(may_have_left() ? error_of(outcomes_.of({code})) : ErrorCode::abort, refused);
+    if (!may_have_been_sent()) primary_.close();  // it may not be logged in
+    co_return error_response_body(
+        may_have_been_sent() ? error_of(outcomes_.classify({code})) : ErrorCode::abort, refused);
   }
   void hang_up() override {
     primary_.close();
@@ -264,11 +265,11 @@ class RedisConversation final : public Conversation {
  private:
   NodeAddress locate(const RedisServer& server) {
     const std::string node = node_at(place_, settings_, server.host, server.port);
-    goes_to(node);
+    set_server(node);
     if (!node.empty()) return {place_.network.address_of(node).ip, server.port};
     boost::system::error_code is_name;
     asio::ip::make_address_v4(server.host, is_name);
-    if (!is_name && !settings_.runs_already) return {server.host, server.port};
+    if (!is_name && !settings_.is_existing_cluster) return {server.host, server.port};
     // The cluster names the old address until it fails over, and may learn the new one before us.
     if (place_.network.has_replaced_nodes()) {
       throw RedisRefusal(fmt::format("no node is at {} now", printable(server.host)));
@@ -277,7 +278,7 @@ class RedisConversation final : public Conversation {
         "cannot follow the cluster to its primary", printable(server.host), 0,
         fmt::format("that host is not a node of this run; {}if it is another name of a node, map "
                     "it to that node in `client.hosts`",
-                    settings_.runs_already ? "include all members in the run, or " : ""));
+                    settings_.is_existing_cluster ? "include all members in the run, or " : ""));
   }
 
   // Nothing: the client's own node is asked.
@@ -368,12 +369,13 @@ class RedisConversation final : public Conversation {
   }
 
   Value answer_of(const Value& body, const Value& told) const {
-    if (body.find("redis") != nullptr) return raw_redis_answer(body, told);
+    if (body.find("redis") != nullptr) return raw_redis_response(body, told);
     const std::string type = body.string_or("type", "");
     const bool is_refused = (type == "cas" || type == "transfer") && told == Value(0);
     if (is_refused)
-      return refusal(ErrorCode::precondition_failed,
-                     type == "cas" ? "the current value is different" : "insufficient funds");
+      return error_response_body(
+          ErrorCode::precondition_failed,
+          type == "cas" ? "the current value is different" : "insufficient funds");
     Value::Map answer = {{"type", type + "_ok"}};
     if (type == "read" && settings_.workload == "bank") {
       answer.emplace_back("balances", balances_in(told));
@@ -401,7 +403,7 @@ class RedisConversation final : public Conversation {
   static Value steps_read(const Value& body, const Value& told) {
     Value::List steps;
     for (const Value& step : body.field_or_nil("txn").as_list()) {
-      if (steps.size() >= told.as_list().size()) throw StrangeAnswer("the response is too short");
+      if (steps.size() >= told.as_list().size()) throw ProtocolError("the response is too short");
       const Value& value = told.as_list()[steps.size()];
       steps.push_back(Value::list({step.as_list()[0], step.as_list()[1],
                                    value.is_list() ? each_stored(value) : stored(value)}));
@@ -409,13 +411,13 @@ class RedisConversation final : public Conversation {
     return Value(std::move(steps));
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   ClientSettings settings_;
   std::string sentinel_;
   Words login_, sentinel_login_;
   bool is_cluster_;
   std::string prefix_;  // of all keys
-  Outcomes outcomes_;
+  ResponseClassifier outcomes_;
   RedisWire primary_, watcher_;
   std::optional<RedisServer> known_primary_;
   // After ASK: the server to which `migrated_key_` has moved, ahead of the rest of its slot.
@@ -438,10 +440,10 @@ ClientMaker redis_client(const ClientSettings& given) {
     throw settings.options.error("cluster",
                                  "`client.cluster` and `client.sentinel` exclude each other");
   }
-  const Outcomes readable(redis_outcomes(), settings.options);
+  const ResponseClassifier readable(redis_outcomes(), settings.options);
   for (const std::string& node : settings.nodes) sentinel_port_of(settings.options, node);
-  return talking_client(
-      [settings, sentinel_login](const ClientPlace& place) {
+  return session_client(
+      [settings, sentinel_login](const ClientContext& place) {
         return std::make_shared<RedisConversation>(place, settings, sentinel_login);
       },
       settings.run);

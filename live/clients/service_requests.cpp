@@ -73,10 +73,10 @@ std::function<Value(const Value&)> answer_picker(const ClientSettings& settings,
                                                  const std::string& type) {
   const std::string path = returns_value(type) ? settings.options.text(type + "_answer", "") : "";
   return [workload = settings.workload, type, path](const Value& value) {
-    const std::optional<Value> picked = value.is_nil() ? value : pick(value, path);
-    if (picked) return workload_answer(workload, type, *picked);
-    return refusal(ErrorCode::crash,
-                   fmt::format("expected field `{}` in {}", path, printable(value.to_string())));
+    const std::optional<Value> picked = value.is_nil() ? value : value_at_json_path(value, path);
+    if (picked) return workload_response(workload, type, *picked);
+    return error_response_body(ErrorCode::crash, fmt::format("expected field `{}` in {}", path,
+                                                             printable(value.to_string())));
   };
 }
 
@@ -112,9 +112,9 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   route.decode = [type, is_list, may_aggregate,
                   picker = answer_picker(settings, type)](const Value& answer) {
     if (!returns_value(type) && answer.integer_or("changed", 0) == 0) {
-      return refusal(ErrorCode::crash, "the statement reported no changed row");
+      return error_response_body(ErrorCode::crash, "the statement reported no changed row");
     }
-    const Value fields = pick(answer, "rows.*.0").value_or(Value::list({}));
+    const Value fields = value_at_json_path(answer, "rows.*.0").value_or(Value::list({}));
     if (may_aggregate && fields.as_list().size() == 1) {
       const Value& all = fields.as_list().front();
       if (all.is_nil() || all.is_list()) {
@@ -122,13 +122,14 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
       }
       // A server may cut such a text short without an error.
       if (all.is_string()) {
-        return refusal(ErrorCode::crash,
-                       "expected one row for each element, but they are joined into one text");
+        return error_response_body(
+            ErrorCode::crash,
+            "expected one row for each element, but they are joined into one text");
       }
     }
     // The workloads write integers, which an application may store in a text column.
     const Value column = with_numbers(fields);
-    return picker(is_list ? column : pick(column, "0").value_or(Value()));
+    return picker(is_list ? column : value_at_json_path(column, "0").value_or(Value()));
   };
 }
 
@@ -213,7 +214,7 @@ void add_raw_routes(const ClientSettings& settings, const TargetManifest& manife
 
 class RoutingClient final : public NodeClient {
  public:
-  RoutingClient(const ClientPlace& place, std::shared_ptr<const ServiceRoutes> routes)
+  RoutingClient(const ClientContext& place, std::shared_ptr<const ServiceRoutes> routes)
       : place_(place), routes_(std::move(routes)), main_(routes_->main(place)) {}
 
   void call(ProcessId process, const std::string& node, const Value& body, Done done) override {
@@ -221,7 +222,8 @@ class RoutingClient final : public NodeClient {
     const auto found = routes_->routes.find(name);
     routed_to_.clear();
     if (found == routes_->routes.end() && name.starts_with("service ")) {
-      return done(refusal(ErrorCode::node_not_found, "cannot send requests to " + printable(name)));
+      return done(error_response_body(ErrorCode::node_not_found,
+                                      "cannot send requests to " + printable(name)));
     }
     if (found == routes_->routes.end()) return main_->call(process, node, body, std::move(done));
     const ServiceRoute& route = found->second;
@@ -249,7 +251,7 @@ class RoutingClient final : public NodeClient {
     return body.find("sql") != nullptr ? "sql" : body.find("redis") != nullptr ? "redis" : "";
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   std::shared_ptr<const ServiceRoutes> routes_;
   std::unique_ptr<NodeClient> main_;
   std::map<std::string, std::unique_ptr<NodeClient>> others_;
@@ -286,7 +288,7 @@ ClientMaker with_service_requests(ClientMaker main, const ClientSettings& settin
   }
   if (all->routes.empty()) return main;
   all->main = std::move(main);
-  return [all](const ClientPlace& place) { return std::make_unique<RoutingClient>(place, all); };
+  return [all](const ClientContext& place) { return std::make_unique<RoutingClient>(place, all); };
 }
 
 }  // namespace faultrig::live

@@ -31,7 +31,7 @@ Value first_value(const SqlRows& told) {
 
 std::int64_t whole_number(const SqlRows& told) {
   const Value value = first_value(told);
-  if (!value.is_integer()) throw StrangeAnswer("expected a number from the database");
+  if (!value.is_integer()) throw ProtocolError("expected a number from the database");
   return value.as_integer();
 }
 
@@ -87,9 +87,9 @@ struct SqlKnowledge : SqlAccess {
   std::map<std::pair<int, bool>, Search> searches;  // by worker, and whether it is for a standby
 };
 
-class SqlConversation final : public Conversation {
+class SqlConversation final : public ProtocolSession {
  public:
-  SqlConversation(const ClientPlace& place, std::shared_ptr<SqlKnowledge> known)
+  SqlConversation(const ClientContext& place, std::shared_ptr<SqlKnowledge> known)
       : place_(place),
         known_(std::move(known)),
         settings_(known_->settings),
@@ -97,7 +97,7 @@ class SqlConversation final : public Conversation {
         seeks_primary_(settings_.options.boolean("primary", false)),
         pause_(place.loop) {}
 
-  asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
+  asio::awaitable<Value> invoke(const std::string& node, const Value& body) override {
     choose_session(body);
     step_ = 0;
     form_ = {};
@@ -107,13 +107,13 @@ class SqlConversation final : public Conversation {
     try {
       const std::string server = seeks_primary_ ? next_server(node) : node;
       const NodeAddress address = client_address(place_, settings_, server);
-      lacks("not logged in");
+      set_unsent_reason("not logged in");
       co_await session_->connect(address);
       if (seeks_primary_) co_await expect_role();
-      lacks("no tables yet");
+      set_unsent_reason("no tables yet");
       co_await expect_tables();
       co_await describe_server();
-      lacks("not committed");
+      set_unsent_reason("not committed");
       Value answer = co_await serve(body);
       co_return answer;
     } catch (const SqlRefusal& error) {
@@ -122,7 +122,7 @@ class SqlConversation final : public Conversation {
     }
     // A transaction that was refused is over on some databases and waits for its end on others.
     // Conflicts are frequent, and a new connection for each would cost more than the load.
-    if (in_transaction_ && code == ErrorCode::txn_conflict && !may_have_left()) {
+    if (in_transaction_ && code == ErrorCode::txn_conflict && !may_have_been_sent()) {
       try {
         co_await roll_back();
       } catch (const SqlRefusal&) {
@@ -130,7 +130,7 @@ class SqlConversation final : public Conversation {
       }
     }
     if (std::exchange(in_transaction_, false)) session_->close();
-    co_return refusal(code, refused);
+    co_return error_response_body(code, refused);
   }
   // An isolated primary may keep its role and block all writes, so the search goes on.
   void hang_up() override {
@@ -169,13 +169,13 @@ class SqlConversation final : public Conversation {
     }
     search().is_futile = true;
     const auto first = static_cast<std::size_t>(std::ranges::find(nodes, own) - nodes.begin());
-    goes_to(nodes.at((first + search().steps) % nodes.size()));
+    set_server(nodes.at((first + search().steps) % nodes.size()));
     return server();
   }
 
   // Asked before every request: a connection may have been made anew, or the server demoted.
   asio::awaitable<void> expect_role() {
-    std::string question = session_->standby_question();
+    std::string question = session_->standby_query();
     const SqlRows told = co_await session_->run(std::move(question));
     if ((whole_number(told) != 0) != wants_standby_) {
       throw SqlRefusal(wants_standby_ ? "this node is the primary" : "this node is a standby",
@@ -238,7 +238,7 @@ class SqlConversation final : public Conversation {
 
   // The statement by which the operation happens.
   asio::awaitable<SqlRows> decide(const std::string& statement) {
-    leaves();
+    mark_sent();
     return transcribe(statement, session_->run_and_commit(statement));
   }
 
@@ -262,10 +262,11 @@ class SqlConversation final : public Conversation {
           fmt::format("UPDATE {} SET v = {} WHERE k = {} AND v = {}", table("register"),
                       text_of(body.field_or_nil("to")), key, text_of(body.field_or_nil("from")));
     }
-    if (statement.empty()) co_return not_served(body);
+    if (statement.empty()) co_return unsupported_response(body);
     const SqlRows told = co_await decide(statement);
     if (type == "cas" && told.changed == 0) {
-      co_return refusal(ErrorCode::precondition_failed, "the current value is different");
+      co_return error_response_body(ErrorCode::precondition_failed,
+                                    "the current value is different");
     }
     co_return ok(type);
   }
@@ -276,7 +277,7 @@ class SqlConversation final : public Conversation {
       co_await decide(fmt::format("INSERT INTO {} (e) VALUES ({})", table("set"), element));
       co_return ok(type);
     }
-    if (type != "read") co_return not_served(body);
+    if (type != "read") co_return unsupported_response(body);
     const SqlRows told = co_await decide("SELECT e FROM " + table("set"));
     Value::List elements;
     for (const auto& row : told.rows) elements.push_back(parse_json(row.at(0)));
@@ -289,7 +290,7 @@ class SqlConversation final : public Conversation {
       co_await decide(fmt::format("UPDATE {} SET sum = sum + ({})", table("counter"), delta));
       co_return ok(type);
     }
-    if (type != "read") co_return not_served(body);
+    if (type != "read") co_return unsupported_response(body);
     const SqlRows told = co_await decide("SELECT sum FROM " + table("counter"));
     co_return Value::map({{"type", "read_ok"}, {"value", whole_number(told)}});
   }
@@ -311,7 +312,7 @@ class SqlConversation final : public Conversation {
     in_transaction_ = false;
   }
   asio::awaitable<void> commit() {
-    leaves();
+    mark_sent();
     return end_transaction("COMMIT");
   }
   asio::awaitable<void> roll_back() { return end_transaction("ROLLBACK"); }
@@ -333,7 +334,7 @@ class SqlConversation final : public Conversation {
       for (const auto& row : told.rows) balances.emplace_back(row.at(0), parse_json(row.at(1)));
       co_return Value::map({{"type", "read_ok"}, {"balances", Value(std::move(balances))}});
     }
-    if (type != "transfer") co_return not_served(body);
+    if (type != "transfer") co_return unsupported_response(body);
     const std::int64_t from = body.field_or_nil("from").as_integer(),
                        to = body.field_or_nil("to").as_integer(),
                        amount = body.field_or_nil("amount").as_integer();
@@ -342,7 +343,7 @@ class SqlConversation final : public Conversation {
     const std::int64_t gets = co_await balance_of(to);
     if (has < amount) {
       co_await roll_back();
-      co_return refusal(ErrorCode::precondition_failed, "insufficient funds");
+      co_return error_response_body(ErrorCode::precondition_failed, "insufficient funds");
     }
     co_await set_balance(from, has - amount);
     co_await set_balance(to, gets + amount);
@@ -352,7 +353,7 @@ class SqlConversation final : public Conversation {
 
   asio::awaitable<Value> serve_transaction(const Value& body) {
     const Value::List& steps = body.field_or_nil("txn").as_list();
-    if (!std::ranges::all_of(steps, is_sql_step)) co_return not_served(body);
+    if (!std::ranges::all_of(steps, is_sql_step)) co_return unsupported_response(body);
     const bool is_read_only = is_read_only_request(body);
     if (!is_read_only && known_->forms.has("schema-changes") && known_->rng.chance({1, 50})) {
       co_await change_schema();
@@ -473,7 +474,7 @@ class SqlConversation final : public Conversation {
     }
   }
 
-  ClientPlace place_;
+  ClientContext place_;
   std::shared_ptr<SqlKnowledge> known_;
   const ClientSettings& settings_;
   Transcriber& transcriber_;
@@ -491,9 +492,9 @@ class SqlConversation final : public Conversation {
 
 }  // namespace
 
-void throw_sql_error(Meaning meaning, const std::string& text, std::string state) {
-  if (meaning == Meaning::unknown) throw LostPeer(text);
-  throw SqlRefusal(text, meaning == Meaning::conflict, std::move(state));
+void throw_sql_error(ResponseClass meaning, const std::string& text, std::string state) {
+  if (meaning == ResponseClass::unknown) throw ConnectionLost(text);
+  throw SqlRefusal(text, meaning == ResponseClass::conflict, std::move(state));
 }
 
 void expect_isolation(const std::string& node, const std::string& wanted, std::string reported) {
@@ -521,8 +522,10 @@ ClientMaker sql_client(const ClientSettings& settings, SqlDialect dialect, SqlSe
   settings.options.boolean("primary", false);  // refused here, with its place
   const auto known = std::make_shared<SqlKnowledge>(SqlAccess{settings, dialect, std::move(maker)});
   settings.run->sql = known;
-  return talking_client(
-      [known](const ClientPlace& place) { return std::make_shared<SqlConversation>(place, known); },
+  return session_client(
+      [known](const ClientContext& place) {
+        return std::make_shared<SqlConversation>(place, known);
+      },
       settings.run);
 }
 

@@ -48,8 +48,9 @@ struct SqlRefusal : std::runtime_error {
 };
 
 // Throws the exception for a failed statement: `SqlRefusal` if it definitely had no effect, and
-// otherwise `LostPeer`, after which the session must not be used.
-[[noreturn]] void throw_sql_error(Meaning meaning, const std::string& text, std::string state);
+// otherwise `ConnectionLost`, after which the session must not be used.
+[[noreturn]] void throw_sql_error(ResponseClass meaning, const std::string& text,
+                                  std::string state);
 
 // Throws EnvironmentError unless the level that a session reports, such as "READ-COMMITTED", is the
 // one that was asked for.
@@ -72,7 +73,7 @@ class SqlSession {
 
   virtual std::string quoted(std::string_view text) = 0;  // returns an SQL string literal
   // Returns a query that yields 1 on a read-only server, and 0 otherwise.
-  virtual std::string standby_question() = 0;
+  virtual std::string standby_query() = 0;
   // The definition of a primary key whose values the server generates.
   virtual std::string generated_key() = 0;
   // Returns a statement that inserts the row, or replaces the key's value.
@@ -80,7 +81,7 @@ class SqlSession {
                              const std::string& value) = 0;
 };
 
-using SqlSessionMaker = std::function<std::unique_ptr<SqlSession>(const ClientPlace&)>;
+using SqlSessionMaker = std::function<std::unique_ptr<SqlSession>(const ClientContext&)>;
 
 // What it takes to open a session like those of the run's clients.
 struct SqlAccess {

@@ -43,7 +43,7 @@ bool is_aggregate(const std::string& sql) {
   static const LogExpression aggregate(R"(^\s*select\s+(count|sum|min|max|avg)\s*\()");
   static const LogExpression filter(R"(\b(group|having|over|except|intersect|offset)\b)");
   const std::string text = strings::lower_case(sql);
-  return aggregate.is_in(text) && !filter.is_in(text);
+  return aggregate.matches_line(text) && !filter.matches_line(text);
 }
 
 // The single 0, null or boolean of a query that computes its verdict itself.
@@ -56,7 +56,7 @@ bool is_verdict_row(const Value& row) {
 // Such as WITH gone AS (DELETE FROM orders RETURNING id) SELECT ..., which passes for a query.
 bool changes_rows(const std::string& sql) {
   static const LogExpression change(R"(\bas\s*\(\s*(insert|update|delete|merge)\s)");
-  return change.is_in(strings::lower_case(sql));
+  return change.matches_line(strings::lower_case(sql));
 }
 
 std::string offending_rows(const Value::List& rows) {

@@ -58,7 +58,7 @@ class SqlPlayer {
         place_{loop_, network, 0, setup_timeout},
         layout_(access_->dialect, access_->settings) {}
 
-  SqlPlay play(const SqlSchedule& schedule, bool recreate) {
+  SqlReplayResult play(const SqlSchedule& schedule, bool recreate) {
     play_ = {};
     transactions_.clear();
     for (const ScheduledTransaction& each : schedule.transactions) {
@@ -92,7 +92,7 @@ class SqlPlayer {
     return why.empty() ? "it failed" : why;
   }
 
-  // Runs the event loop until `work` is done. Throws LostPeer after the timeout.
+  // Runs the event loop until `work` is done. Throws ConnectionLost after the timeout.
   void await(SqlSession& session, asio::awaitable<void> work, milliseconds timeout) {
     std::optional<std::exception_ptr> outcome;
     asio::co_spawn(loop_, std::move(work),
@@ -103,7 +103,7 @@ class SqlPlayer {
     if (has_timed_out_) {
       session.close();
       loop_.run();
-      throw LostPeer("no response");
+      throw ConnectionLost("no response");
     }
     if (*outcome) std::rethrow_exception(*outcome);
   }
@@ -129,10 +129,10 @@ class SqlPlayer {
   std::string find_primary() {
     for (const std::string& node : access_->settings.nodes) {
       SqlSession& session = session_on(node, 0);
-      const SqlRows told = run(session, session.standby_question(), setup_timeout);
+      const SqlRows told = run(session, session.standby_query(), setup_timeout);
       if (!told.rows.empty() && told.rows.front().at(0) == "0") return node;
     }
-    throw LostPeer("there is no primary");
+    throw ConnectionLost("there is no primary");
   }
 
   void prepare_tables(const SqlSchedule& schedule, bool recreate) {
@@ -188,7 +188,7 @@ class SqlPlayer {
     for (PlayedTransaction& each : transactions_) {
       if (!each.has_ended && (next == nullptr || rank(each) < rank(*next))) next = &each;
     }
-    if (next != nullptr && std::get<1>(rank(*next))) throw LostPeer("a deadlock");
+    if (next != nullptr && std::get<1>(rank(*next))) throw ConnectionLost("a deadlock");
     return next;
   }
 
@@ -210,8 +210,8 @@ class SqlPlayer {
 
   // Notes the statement and its outcome in the play. Throws what the session throws.
   SqlRows send(const PlayedTransaction& transaction, const std::string& statement) {
-    using Kind = PlayedStatement::Kind;
-    PlayedStatement& played = play_.statements.emplace_back();
+    using Kind = ReplayedStatement::Kind;
+    ReplayedStatement& played = play_.statements.emplace_back();
     played.transaction = index_of(transaction);
     played.text = statement;
     try {
@@ -271,7 +271,7 @@ class SqlPlayer {
     } catch (const SqlRefusal& error) {
       if (step->recovers_from(error)) return;
       throw;
-    } catch (const LostPeer&) {
+    } catch (const ConnectionLost&) {
       locks_block_ = locks_block_ || (has_timed_out_ && would_wait(transaction));
       throw;
     }
@@ -287,7 +287,7 @@ class SqlPlayer {
   std::shared_ptr<const SqlAccess> access_;
   std::string isolation_;
   asio::io_context loop_{1};
-  ClientPlace place_;
+  ClientContext place_;
   SqlLayout layout_;
   std::map<std::pair<std::string, std::size_t>, std::unique_ptr<SqlSession>> sessions_;
   std::vector<std::string> created_;  // the schema that the server has now
@@ -297,12 +297,12 @@ class SqlPlayer {
   // The current play:
   milliseconds timeout_{};
   std::vector<PlayedTransaction> transactions_;
-  SqlPlay play_;
+  SqlReplayResult play_;
 };
 
 }  // namespace
 
-PlaySql sql_player(const ClientRun& run, ClientNetwork& network) {
+SqlReplayFunction sql_player(const ClientRun& run, ClientNetwork& network) {
   std::shared_ptr<const SqlAccess> access = run.sql.lock();
   if (access == nullptr) {
     throw EnvironmentError("cannot replay", "the transactions", 0,

@@ -17,6 +17,6 @@ namespace faultrig::live {
 
 // Returns a function that executes a schedule, and throws EnvironmentError if it cannot set up its
 // tables. The run must have SQL clients, and both arguments must outlive the result.
-PlaySql sql_player(const ClientRun& run, ClientNetwork& network);
+SqlReplayFunction sql_player(const ClientRun& run, ClientNetwork& network);
 
 }  // namespace faultrig::live

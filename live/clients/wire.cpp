@@ -42,23 +42,24 @@ namespace asio = boost::asio;
 using asio::ip::tcp;
 using boost::system::error_code;
 
-struct Wire::TlsStream : asio::ssl::stream<tcp::socket&> {
+struct ClientConnection::TlsStream : asio::ssl::stream<tcp::socket&> {
   using stream::stream;
 };
 
-Wire::Wire(const ClientPlace& place, const ClientSettings& settings, MissingTls missing_tls)
+ClientConnection::ClientConnection(const ClientContext& place, const ClientSettings& settings,
+                                   MissingTls missing_tls)
     : place_(place), settings_(settings), missing_tls_(missing_tls), socket_(place.loop) {}
-Wire::~Wire() = default;
+ClientConnection::~ClientConnection() = default;
 
-ssl_st* Wire::tls() const { return tls_ == nullptr ? nullptr : tls_->native_handle(); }
+ssl_st* ClientConnection::tls() const { return tls_ == nullptr ? nullptr : tls_->native_handle(); }
 
-asio::awaitable<bool> Wire::connect(NodeAddress address) {
+asio::awaitable<bool> ClientConnection::connect(NodeAddress address) {
   const bool is_new = co_await connect_without_tls(std::move(address));
   if (is_new && settings_.tls != nullptr) co_await start_tls();
   co_return is_new;
 }
 
-asio::awaitable<bool> Wire::connect_without_tls(NodeAddress address) {
+asio::awaitable<bool> ClientConnection::connect_without_tls(NodeAddress address) {
   const bool is_there = is_connected_ && address.ip == peer_.ip && address.port == peer_.port;
   if (is_there && is_alive()) co_return false;
   close();
@@ -73,7 +74,7 @@ asio::awaitable<bool> Wire::connect_without_tls(NodeAddress address) {
   co_return true;
 }
 
-asio::awaitable<void> Wire::start_tls() {
+asio::awaitable<void> ClientConnection::start_tls() {
   ClientRun& run = *settings_.run;
   run.likely_cause = "no TLS handshake was completed; " + tls_hint("");
   const std::vector<std::string> names = certificate_names(place_, settings_, peer_);
@@ -95,7 +96,7 @@ asio::awaitable<void> Wire::start_tls() {
   run.likely_cause.clear();
 }
 
-asio::awaitable<std::string_view> Wire::receive(error_code& error) {
+asio::awaitable<std::string_view> ClientConnection::receive(error_code& error) {
   received_.resize(wire_chunk);
   const asio::mutable_buffer buffer(received_.data(), received_.size());
   auto without_throwing = asio::redirect_error(asio::use_awaitable, error);
@@ -109,7 +110,7 @@ asio::awaitable<std::string_view> Wire::receive(error_code& error) {
   co_return std::string_view(received_).substr(0, size);
 }
 
-asio::awaitable<void> Wire::write(std::string_view bytes) {
+asio::awaitable<void> ClientConnection::write(std::string_view bytes) {
   settings_.run->transcriber.note_written(place_.worker, bytes, settings_.run->secrets);
   const asio::const_buffer buffer(bytes.data(), bytes.size());
   if (tls_ == nullptr) {
@@ -125,7 +126,7 @@ asio::awaitable<void> Wire::write(std::string_view bytes) {
   if (error) throw boost::system::system_error(error);
 }
 
-asio::awaitable<std::string_view> Wire::read() {
+asio::awaitable<std::string_view> ClientConnection::read() {
   ClientRun& run = *settings_.run;
   error_code error;
   const std::string_view bytes = co_await receive(error);
@@ -145,7 +146,7 @@ asio::awaitable<std::string_view> Wire::read() {
   throw boost::system::system_error(error);
 }
 
-asio::awaitable<bool> Wire::peer_speaks_tls() {
+asio::awaitable<bool> ClientConnection::peer_speaks_tls() {
   Options unverified;
   unverified.set("tls_verify", false);
   const TlsContext context(unverified, {});
@@ -164,13 +165,13 @@ asio::awaitable<bool> Wire::peer_speaks_tls() {
 // nothing. But only a running server accepts the connection and closes it in turn; the kernel
 // resets those that were never accepted. A server that keeps it open has outlived the first one,
 // too.
-asio::awaitable<void> Wire::expect_running_server() {
+asio::awaitable<void> ClientConnection::expect_running_server() {
   close();
   co_await connect(peer_);
   socket_.shutdown(tcp::socket::shutdown_send);
   asio::steady_timer timer(place_.loop, real_time(place_.network.run_clock(), place_.timeout / 4));
   // The timer may have fired, and its handler run, after this coroutine has ended.
-  const auto waiting = std::make_shared<Wire*>(this);
+  const auto waiting = std::make_shared<ClientConnection*>(this);
   timer.async_wait([weak = std::weak_ptr(waiting)](error_code error) {
     const auto wire = weak.lock();
     if (!error && wire) (*wire)->close();
@@ -184,37 +185,37 @@ asio::awaitable<void> Wire::expect_running_server() {
   }
 }
 
-void Wire::refuse_missing_tls() {
+void ClientConnection::refuse_missing_tls() {
   const std::string cause = "the server expects TLS";
   close();
   settings_.run->likely_cause = fmt::format("{}; {}", cause, how_to_enable_tls);
   if (missing_tls_ == MissingTls::stops_run) {
     settings_.run->note_rejection("cannot connect to", node(), cause, how_to_enable_tls);
   }
-  throw LostPeer(cause);
+  throw ConnectionLost(cause);
 }
 
-void Wire::refuse_tls(const TlsError& error) {
+void ClientConnection::refuse_tls(const TlsError& error) {
   close();
   settings_.run->note_rejection("cannot establish TLS with", node(), error.what(), error.hint);
-  throw LostPeer(fmt::format("TLS: {}", error.what()));
+  throw ConnectionLost(fmt::format("TLS: {}", error.what()));
 }
 
-std::string Wire::node() const { return name_of_server(place_, settings_, peer_); }
+std::string ClientConnection::node() const { return name_of_server(place_, settings_, peer_); }
 
-void Wire::close() {
+void ClientConnection::close() {
   error_code ignored;
   ignored = socket_.close(ignored);
   is_connected_ = false;
 }
 
-bool Wire::has_plain_input() const {
+bool ClientConnection::has_plain_input() const {
   error_code ignored;
   return is_connected_ && tls_ == nullptr && socket_.available(ignored) > 0;
 }
 
 // Servers end connections that are idle for long; a request on one would be lost for nothing.
-bool Wire::is_alive() {
+bool ClientConnection::is_alive() {
   char byte = 0;
   const ssize_t size = ::recv(socket_.native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
   if (size >= 0 || (errno != EAGAIN && errno != EWOULDBLOCK)) return false;

@@ -13,16 +13,16 @@
 namespace faultrig::live {
 
 // A client's connection to a server. All coroutines may throw boost::system::system_error,
-// `LostPeer` and EnvironmentError.
-class Wire {
+// `ConnectionLost` and EnvironmentError.
+class ClientConnection {
  public:
   // What happens if the server turns out to expect TLS and the client has no TLS options.
   enum class MissingTls { stops_run, is_noted };
 
   // The settings must outlive it.
-  Wire(const ClientPlace& place, const ClientSettings& settings,
-       MissingTls missing_tls = MissingTls::stops_run);
-  ~Wire();
+  ClientConnection(const ClientContext& place, const ClientSettings& settings,
+                   MissingTls missing_tls = MissingTls::stops_run);
+  ~ClientConnection();
 
   // Connects, unless it is connected there and the other side has not hung up meanwhile. Returns
   // whether the connection is new.
@@ -43,7 +43,7 @@ class Wire {
   boost::asio::awaitable<void> expect_running_server();
 
   // Both close the connection after a TLS problem. They throw EnvironmentError if it should stop
-  // the run as a configuration error, and otherwise `LostPeer`.
+  // the run as a configuration error, and otherwise `ConnectionLost`.
   [[noreturn]] void refuse_missing_tls();
   [[noreturn]] void refuse_tls(const TlsError& error);
 
@@ -62,7 +62,7 @@ class Wire {
   boost::asio::awaitable<std::string_view> receive(boost::system::error_code& error);
   boost::asio::awaitable<bool> peer_speaks_tls();
 
-  ClientPlace place_;
+  ClientContext place_;
   const ClientSettings& settings_;
   MissingTls missing_tls_;
   boost::asio::ip::tcp::socket socket_;

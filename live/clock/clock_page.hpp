@@ -29,7 +29,7 @@ struct StallState {
 struct ClockPage {
   static constexpr std::size_t size = 4096;
 
-  std::uint64_t turn;  // the sequence number
+  std::uint64_t sequence;  // the sequence number
   WallClock copies[2];
   RunClock run;  // the run's true time, to which `copies` are relative
   // Added to a fast monotonic clock. The node then has no time namespace, which would do the same.
@@ -38,19 +38,19 @@ struct ClockPage {
 
   WallClock read() const {
     while (true) {
-      const std::uint64_t before = __atomic_load_n(&turn, __ATOMIC_ACQUIRE);
+      const std::uint64_t before = __atomic_load_n(&sequence, __ATOMIC_ACQUIRE);
       const WallClock taken = load(copies[before & 1]);
       __atomic_thread_fence(__ATOMIC_ACQUIRE);
-      if (__atomic_load_n(&turn, __ATOMIC_RELAXED) == before) return taken;
+      if (__atomic_load_n(&sequence, __ATOMIC_RELAXED) == before) return taken;
     }
   }
 
   // One writer at a time. Every read that begins after it has returned sees the new setting.
   void write(const WallClock& clock) {
-    const std::uint64_t next = __atomic_load_n(&turn, __ATOMIC_RELAXED) + 1;
+    const std::uint64_t next = __atomic_load_n(&sequence, __ATOMIC_RELAXED) + 1;
     __atomic_thread_fence(__ATOMIC_RELEASE);
     store(copies[next & 1], clock);
-    __atomic_store_n(&turn, next, __ATOMIC_RELEASE);
+    __atomic_store_n(&sequence, next, __ATOMIC_RELEASE);
   }
 
  private:

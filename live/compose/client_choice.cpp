@@ -14,7 +14,7 @@ namespace faultrig::live {
 namespace {
 
 struct Server {
-  const NodeFindings* node;
+  const ObservedNode* node;
   Endpoint endpoint;
 };
 using Servers = std::vector<Server>;
@@ -34,7 +34,7 @@ std::string ask_line(const Servers& servers) {
   return fmt::format("ask: [{}]", fmt::join(names, ", "));
 }
 
-bool has_process(const NodeFindings& node, std::string_view part) {
+bool has_process(const ObservedNode& node, std::string_view part) {
   return std::ranges::any_of(node.view.processes, [&](const std::string& process) {
     return process.starts_with("postgres: ") && process.find(part) != std::string::npos;
   });
@@ -46,7 +46,7 @@ bool is_lone_primary(const Server& server) {
   if (server.endpoint.protocol == "redis") {
     return server.endpoint.is_primary && !server.endpoint.is_cluster;
   }
-  const NodeFindings& node = *server.node;
+  const ObservedNode& node = *server.node;
   return has_process(node, "checkpointer") && !has_process(node, "startup") &&
          !has_process(node, "walsender") && !has_process(node, "wal sender");
 }
@@ -84,13 +84,13 @@ std::string listening_words(const ServiceView& view) {
 
 class ClientChooser {
  public:
-  ClientChooser(const std::vector<NodeFindings>& nodes, const ClientPreference& wish,
-                Waiting waiting)
+  ClientChooser(const std::vector<ObservedNode>& nodes, const ClientPreference& wish,
+                ServiceWaitPolicy waiting)
       : nodes_(nodes), wish_(wish), waiting_(waiting) {}
 
   std::variant<ClientChoice, AwaitedService> choose() {
     std::map<std::string, Servers> found = servers_by_protocol();
-    for (const NodeFindings& node : nodes_) await_start(node, found);
+    for (const ObservedNode& node : nodes_) await_start(node, found);
     if (awaited_) return *awaited_;
     choice_.protocol = choose_protocol(found);
     servers_ = found.at(choice_.protocol);
@@ -108,23 +108,23 @@ class ClientChooser {
   }
 
  private:
-  bool is_named(const NodeFindings& node) const {
-    return std::ranges::count(wish_.ask, node.service->name) > 0;
+  bool is_named(const ObservedNode& node) const {
+    return std::ranges::count(wish_.target_services, node.service->name) > 0;
   }
   bool is_given(std::string_view option) const {
     return std::ranges::any_of(wish_.options.entries(),
                                [&](const auto& entry) { return entry.first.starts_with(option); });
   }
   UsageError undecided(const std::string& why, const std::vector<std::string>& lines) const {
-    return {why, lines_to_add(lines), wish_.file};
+    return {why, x_faultrig_hint(lines), wish_.file};
   }
-  void await(const NodeFindings& node, std::string why, bool is_required) {
-    if (!is_required && waiting_ != Waiting::for_everything) return;
+  void await(const ObservedNode& node, std::string why, bool is_required) {
+    if (!is_required && waiting_ != ServiceWaitPolicy::for_everything) return;
     if (awaited_ && (awaited_->is_required || !is_required)) return;
     awaited_ = AwaitedService{node.name, std::move(why), is_required};
   }
 
-  std::vector<Endpoint> usable_endpoints(const NodeFindings& node) const {
+  std::vector<Endpoint> usable_endpoints(const ObservedNode& node) const {
     const std::uint16_t port = wish_.port_of(node.name);
     std::vector<Endpoint> all = node.endpoints;
     std::erase_if(all, [&](const Endpoint& endpoint) {
@@ -147,8 +147,8 @@ class ClientChooser {
 
   std::map<std::string, Servers> servers_by_protocol() const {
     std::map<std::string, Servers> found;
-    for (const NodeFindings& node : nodes_) {
-      if (!wish_.ask.empty() && !is_named(node)) continue;
+    for (const ObservedNode& node : nodes_) {
+      if (!wish_.target_services.empty() && !is_named(node)) continue;
       std::vector<Endpoint> endpoints = usable_endpoints(node);
       std::ranges::stable_partition(endpoints, &Endpoint::is_sentinel);
       for (const Endpoint& endpoint : endpoints) {
@@ -161,14 +161,14 @@ class ClientChooser {
       return is_proxy(server.node->view.processes);
     };
     for (auto& [protocol, servers] : found) {
-      if (wish_.ask.empty() && !std::ranges::all_of(servers, forwards))
+      if (wish_.target_services.empty() && !std::ranges::all_of(servers, forwards))
         std::erase_if(servers, forwards);
     }
     return found;
   }
 
   // The protocols that the node is likely to speak once it has started.
-  static std::set<std::string> expected_protocols(const NodeFindings& node) {
+  static std::set<std::string> expected_protocols(const ObservedNode& node) {
     const ServiceView& view = node.view;
     std::set<std::string> protocols = server_protocols(view.processes);
     const KnownSystem* const system = system_of_image(node.service->image);
@@ -179,11 +179,11 @@ class ClientChooser {
     return protocols;
   }
 
-  void await_start(const NodeFindings& node, const std::map<std::string, Servers>& found) {
+  void await_start(const ObservedNode& node, const std::map<std::string, Servers>& found) {
     const std::vector<Endpoint> usable = usable_endpoints(node);
     const bool is_quiet = node.unchanged_for >= quiet_period;
     const std::string why = listening_words(node.view);
-    const bool may_be_used = wish_.ask.empty() || is_named(node);
+    const bool may_be_used = wish_.target_services.empty() || is_named(node);
     const bool has_sql = found.contains("postgres") || found.contains("mysql");
     for (const std::string& protocol : expected_protocols(node)) {
       if (!wish_.protocols.contains(protocol) || (protocol == "etcd" && has_sql) ||
@@ -193,10 +193,10 @@ class ClientChooser {
       }
       const bool is_beside = !found.empty() && !found.contains(protocol);
       const bool is_private = is_quiet && !node.view.local_ports.empty();
-      if (is_beside && (is_private || waiting_ == Waiting::no_longer)) continue;
+      if (is_beside && (is_private || waiting_ == ServiceWaitPolicy::no_longer)) continue;
       await(node, fmt::format("should serve {}, but {}", protocol, why), may_be_used);
     }
-    if (!usable.empty() || waiting_ == Waiting::no_longer) {
+    if (!usable.empty() || waiting_ == ServiceWaitPolicy::no_longer) {
       if (usable.empty() && is_named(node) && !found.empty()) await(node, why, true);
       return;
     }
@@ -214,9 +214,9 @@ class ClientChooser {
 
   UsageError no_database() const {
     std::vector<std::string> seen;
-    const NodeFindings* example = nullptr;
-    for (const NodeFindings& node : nodes_) {
-      if (!wish_.ask.empty() && !is_named(node)) continue;
+    const ObservedNode* example = nullptr;
+    for (const ObservedNode& node : nodes_) {
+      if (!wish_.target_services.empty() && !is_named(node)) continue;
       seen.push_back(node.name + " " + listening_words(node.view));
       if (example == nullptr && !node.view.ports.empty()) example = &node;
     }
@@ -249,8 +249,9 @@ class ClientChooser {
     if (found.size() == 1) return found.begin()->first;
     if (by_image.size() == 1) return by_image.front();
     std::vector<const ServicePlan*> services;
-    for (const NodeFindings& node : nodes_) services.push_back(node.service);
-    if (auto offer = lines_for_application(services); !offer.empty() && wish_.ask.empty()) {
+    for (const ObservedNode& node : nodes_) services.push_back(node.service);
+    if (auto offer = suggest_application_settings(services);
+        !offer.empty() && wish_.target_services.empty()) {
       offer.push_back(fmt::format("# or, to test a database alone, only {}", lines.front()));
       lines = std::move(offer);
     }
@@ -271,7 +272,7 @@ class ClientChooser {
     }
     std::erase_if(servers_, [](const Server& server) { return !server.endpoint.is_sentinel; });
     const bool wants_direct =
-        !wish_.ask.empty() && !wish_.options.has("sentinel") && !direct.empty();
+        !wish_.target_services.empty() && !wish_.options.has("sentinel") && !direct.empty();
     uses_sentinel_ = !servers_.empty() && !wants_direct;
     if (!uses_sentinel_) servers_ = std::move(direct);
   }
@@ -280,7 +281,7 @@ class ClientChooser {
   Servers data_servers() const {
     if (!uses_sentinel_) return servers_;
     Servers all;
-    for (const NodeFindings& node : nodes_) {
+    for (const ObservedNode& node : nodes_) {
       for (const Endpoint& endpoint : node.endpoints) {
         if (endpoint.protocol == "redis" && !endpoint.is_sentinel) all.push_back({&node, endpoint});
       }
@@ -311,7 +312,7 @@ class ClientChooser {
 
   void expect_one_cluster() {
     const bool are_proxies = is_proxy(servers_.front().node->view.processes);
-    if (uses_sentinel_ || are_proxies || !wish_.ask.empty()) return;
+    if (uses_sentinel_ || are_proxies || !wish_.target_services.empty()) return;
     std::vector<Servers> clusters = clusters_among(servers_);
     if (clusters.size() == 1) return;
     await(*clusters.back().front().node, "is not connected to the other servers", false);
@@ -334,7 +335,7 @@ class ClientChooser {
   // A MySQL replica accepts root's writes even if it is read-only, and never passes them on. That
   // would look like a loss. It is known by its connection to the port of its source.
   void leave_out_replicas() {
-    if (!wish_.ask.empty() || is_given("primary")) return;
+    if (!wish_.target_services.empty() || is_given("primary")) return;
     const auto follows = [](const Server& one, const Server& other) {
       const auto ports = one.node->view.peers.find(other.node->name);
       return ports != one.node->view.peers.end() && ports->second.contains(other.endpoint.port);
@@ -410,14 +411,14 @@ class ClientChooser {
     const auto rank = [](const ServiceLogin& login) {
       return std::pair(!login.password.empty(), !login.database.empty());
     };
-    const auto consider = [&](const NodeFindings& node) {
+    const auto consider = [&](const ObservedNode& node) {
       ServiceLogin login = sql_login(*node.service, choice_.protocol);
       if (rank(login) > rank(best) ||
           (rank(login) == rank(best) && best.user.empty() && best.password.empty()))
         best = std::move(login);
     };
     for (const Server& server : servers_) consider(*server.node);
-    for (const NodeFindings& node : nodes_) {
+    for (const ObservedNode& node : nodes_) {
       const bool is_server = server_protocols(node.view.processes).contains(choice_.protocol);
       if (is_server && best.password.empty()) consider(node);
     }
@@ -455,7 +456,7 @@ class ClientChooser {
 
   std::string describe_choice() const {
     std::vector<std::string> used, others;
-    for (const NodeFindings& node : nodes_) {
+    for (const ObservedNode& node : nodes_) {
       const auto port = choice_.ports.find(node.name);
       if (port == choice_.ports.end()) {
         others.push_back(node.name);
@@ -471,9 +472,9 @@ class ClientChooser {
     return text;
   }
 
-  const std::vector<NodeFindings>& nodes_;
+  const std::vector<ObservedNode>& nodes_;
   const ClientPreference& wish_;
-  Waiting waiting_;
+  ServiceWaitPolicy waiting_;
   std::optional<AwaitedService> awaited_;
   Servers servers_;  // that clients use
   bool uses_sentinel_ = false;
@@ -491,13 +492,13 @@ std::uint16_t ClientPreference::port_of(const NodeName& node) const {
       has_table ? options.entries().at("ports").value.integer_or(node, common) : common);
 }
 
-std::variant<ClientChoice, AwaitedService> choose_clients(const std::vector<NodeFindings>& nodes,
+std::variant<ClientChoice, AwaitedService> choose_clients(const std::vector<ObservedNode>& nodes,
                                                           const ClientPreference& wish,
-                                                          Waiting waiting) {
+                                                          ServiceWaitPolicy waiting) {
   return ClientChooser(nodes, wish, waiting).choose();
 }
 
-std::string lines_to_add(const std::vector<std::string>& lines) {
+std::string x_faultrig_hint(const std::vector<std::string>& lines) {
   return fmt::format("add these lines to the file:\nx-faultrig:\n  {}", fmt::join(lines, "\n  "));
 }
 

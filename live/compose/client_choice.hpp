@@ -21,7 +21,7 @@
 namespace faultrig::live {
 
 // What has been observed of one container while the services start.
-struct NodeFindings {
+struct ObservedNode {
   NodeName name;
   const ServicePlan* service = nullptr;
   ServiceView view = {};
@@ -32,9 +32,9 @@ struct NodeFindings {
 // The user's own settings for the clients.
 struct ClientPreference {
   std::string file;
-  std::vector<std::string> ask;     // the services that clients use; empty if unspecified
-  std::set<std::string> protocols;  // the known ones that fit the options and the workload
-  Options options;                  // x-faultrig, overridden by the plan's [client]
+  std::vector<std::string> target_services;  // the services that clients use; empty if unspecified
+  std::set<std::string> protocols;           // the known ones that fit the options and the workload
+  Options options;                           // x-faultrig, overridden by the plan's [client]
 
   // Returns the port that the user has set for the node, or 0 if there is none.
   std::uint16_t port_of(const NodeName& node) const;
@@ -62,18 +62,18 @@ struct AwaitedService {
 };
 
 // What is still worth waiting for.
-enum class Waiting { for_everything, for_required, no_longer };
+enum class ServiceWaitPolicy { for_everything, for_required, no_longer };
 
 // Returns the choice, or whom to wait for. Throws UsageError, with the lines to add, if the user
 // has to decide, and EnvironmentError if the chosen servers cannot serve our clients.
-std::variant<ClientChoice, AwaitedService> choose_clients(const std::vector<NodeFindings>& nodes,
+std::variant<ClientChoice, AwaitedService> choose_clients(const std::vector<ObservedNode>& nodes,
                                                           const ClientPreference& wish,
-                                                          Waiting waiting);
+                                                          ServiceWaitPolicy waiting);
 
 // A service that has shown nothing new for this long is not expected to.
 inline constexpr std::chrono::seconds quiet_period{5};
 
 // Formats the hint of a UsageError that tells the user to add these lines under `x-faultrig:`.
-std::string lines_to_add(const std::vector<std::string>& lines);
+std::string x_faultrig_hint(const std::vector<std::string>& lines);
 
 }  // namespace faultrig::live

@@ -30,7 +30,7 @@ std::optional<ComposeProgram> try_compose(const std::vector<std::string>& comman
   words.insert(words.end(), {"version", "--short"});
   ChildResult result;
   try {
-    result = run_to_end(words, ChildOutput::output);
+    result = run_child_process(words, ChildOutput::output);
   } catch (const EnvironmentError&) {
     return std::nullopt;
   }
@@ -51,11 +51,11 @@ void note_unset_variable(const std::string& warning, std::set<std::string>& unse
 
 namespace fs = std::filesystem;
 
-void fill_in_variables(YamlTree& tree, const ComposeReading& reading,
+void fill_in_variables(YamlTree& tree, const ComposeContext& reading,
                        std::set<std::string>& unset) {
   if (tree.is_scalar()) {
     try {
-      tree.text = with_variables(tree.text, reading.value_of, unset);
+      tree.text = expand_variables(tree.text, reading.value_of, unset);
     } catch (const UsageError& error) {
       throw reading.error(tree, error.message, error.hint);
     }
@@ -98,10 +98,11 @@ struct Wish {
   std::vector<std::string> jobs, left_out;
 };
 
-Wish read_wish(const YamlTree& root, const ComposeReading& reading) {
+Wish read_wish(const YamlTree& root, const ComposeContext& reading) {
   Wish all;
   const YamlTree* const block = root.find("x-faultrig");
-  const SourcePlace place = block == nullptr ? SourcePlace{reading.file} : reading.place_of(*block);
+  const SourcePlace place =
+      block == nullptr ? SourcePlace{reading.file} : reading.location_of(*block);
   all.wish.client = Options(place.file, "client", place.line, 1);
   if (block == nullptr) return all;
   Options crashes(place.file, "crashes"), recovery(place.file, "recovery");
@@ -116,7 +117,7 @@ Wish read_wish(const YamlTree& root, const ComposeReading& reading) {
     } else if (key == "workload") {
       all.wish.workloads = reading.texts(value, key);
     } else if (key == "consistency" || key == "promises") {
-      all.wish.promises = reading.texts(value, key);
+      all.wish.consistency_models = reading.texts(value, key);
     } else if (key == "leader_log") {
       all.wish.leader_log = reading.text(value, key);
       try {
@@ -139,7 +140,7 @@ Wish read_wish(const YamlTree& root, const ComposeReading& reading) {
 
 // A container of that name could not be made, nor a folder.
 void refuse_service_name(const std::string& name, const YamlTree& place,
-                         const ComposeReading& reading) {
+                         const ComposeContext& reading) {
   const auto is_fine = [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '.';
   };
@@ -150,7 +151,7 @@ void refuse_service_name(const std::string& name, const YamlTree& place,
                       "use letters, digits, -, _ and .");
 }
 
-bool is_on(const YamlTree& service, const ComposeReading& reading) {
+bool is_on(const YamlTree& service, const ComposeContext& reading) {
   const YamlTree* const profiles = service.find("profiles");
   if (profiles == nullptr || profiles->items.empty()) return true;
   const std::string active = "," + reading.value_of("COMPOSE_PROFILES").value_or("") + ",";
@@ -183,7 +184,7 @@ void refuse_cycle(const Services& services, const ServicePlan& plan,
   if (std::ranges::count(above, plan.name) > 1) {
     throw plan.place.error(fmt::format("`depends_on` has a cycle: {}", fmt::join(above, " -> ")));
   }
-  for (const ServiceNeed& need : plan.needs) {
+  for (const ServiceDependency& need : plan.needs) {
     refuse_cycle(services, *services.find(need.service), above, done);
   }
   above.pop_back();
@@ -192,14 +193,14 @@ void refuse_cycle(const Services& services, const ServicePlan& plan,
 
 void connect(Services& services, const YamlTree& root, const Wish& wish) {
   for (ServicePlan& plan : services.plans) {
-    std::erase_if(plan.needs, [&](const ServiceNeed& need) {
+    std::erase_if(plan.needs, [&](const ServiceDependency& need) {
       const bool is_left_out = std::ranges::count(wish.left_out, need.service) > 0;
       return services.find(need.service) == nullptr && (is_left_out || !need.is_required);
     });
     std::vector<std::string> needed;
-    for (const ServiceNeed& need : plan.needs) needed.push_back(need.service);
+    for (const ServiceDependency& need : plan.needs) needed.push_back(need.service);
     expect_services(services, needed, fmt::format("`depends_on` of {}", plan.name), plan.place);
-    for (const ServiceNeed& need : plan.needs) {
+    for (const ServiceDependency& need : plan.needs) {
       if (need.state == ServiceState::completed)
         service_named(services, need.service)->is_job = true;
     }
@@ -260,7 +261,7 @@ std::chrono::milliseconds timeout_for(const Services& services, const ServicePla
                                       std::map<std::string, std::chrono::milliseconds>& known) {
   if (const auto found = known.find(plan.name); found != known.end()) return found->second;
   std::chrono::milliseconds before{0};
-  for (const ServiceNeed& need : plan.needs) {
+  for (const ServiceDependency& need : plan.needs) {
     before = std::max(before, timeout_for(services, *services.find(need.service), known));
   }
   constexpr std::chrono::milliseconds most = std::chrono::minutes(30);
@@ -298,7 +299,7 @@ void mark_as_override(YamlTree& tree) {
 }
 
 // All documents of the file and of its override file as one, with their variables still in place.
-YamlTree merged_documents(std::string_view text, const ComposeReading& reading) {
+YamlTree merged_documents(std::string_view text, const ComposeContext& reading) {
   YamlTree root;
   for (YamlTree& document : read_yaml(text, reading.file))
     merge_override(root, std::move(document));
@@ -338,12 +339,12 @@ void take_places(YamlTree& printed, const YamlTree& source) {
   std::ranges::stable_sort(printed.fields, {}, position);
 }
 
-std::string folder_name(const ComposeReading& reading) {
+std::string folder_name(const ComposeContext& reading) {
   const std::string folder = reading.folder.filename().string();
   return folder.empty() ? "compose" : folder;
 }
 
-std::string project_of(const YamlTree& root, const ComposeReading& reading,
+std::string project_of(const YamlTree& root, const ComposeContext& reading,
                        std::set<std::string>& unset) {
   std::string given = reading.value_of("COMPOSE_PROJECT_NAME").value_or("");
   if (const YamlTree* const name = root.find("name"); name != nullptr && given.empty()) {
@@ -354,14 +355,14 @@ std::string project_of(const YamlTree& root, const ComposeReading& reading,
   return given.empty() ? folder_name(reading) : given;
 }
 
-ComposeReading begin_reading(const std::string& file, const VariableLookup& value_of) {
+ComposeContext begin_reading(const std::string& file, const VariableLookup& value_of) {
   const fs::path folder = fs::path(file).parent_path();
   return {file, folder, with_env_file(folder, value_of), {}, override_file_of(file)};
 }
 
 // `root` has no variables left.
 Services services_of(const YamlTree& root, const std::string& project,
-                     const std::set<std::string>& unset, ComposeReading& reading) {
+                     const std::set<std::string>& unset, ComposeContext& reading) {
   const YamlTree* const found = root.find("services");
   if (found == nullptr || !found->is_map() || found->fields.empty()) {
     throw reading.error(root, "this is not a compose file: it has no `services`");
@@ -389,7 +390,7 @@ Services services_of(const YamlTree& root, const std::string& project,
   connect(services, root, wish);
   name_containers(services);
   if (services.nodes.empty()) throw reading.error(root, "this file has no service to run");
-  join_networks(services, reading);
+  merge_service_networks(services, reading);
   services.wish = wish.wish;
   services.ready_within = timeout_of(services);
   for (const std::string& name : unset) {
@@ -436,7 +437,7 @@ std::vector<std::string> compose_command(const ComposeProgram& program,
 ComposeConfig compose_config(const ComposeProgram& program, const std::vector<std::string>& files) {
   std::vector<std::string> words = compose_command(program, files);
   words.emplace_back("config");
-  const ChildResult result = run_to_end(words, ChildOutput::output_and_errors);
+  const ChildResult result = run_child_process(words, ChildOutput::output_and_errors);
   ComposeConfig config;
   std::istringstream lines(result.output);
   std::string text;
@@ -462,10 +463,10 @@ ComposeConfig compose_config(const ComposeProgram& program, const std::vector<st
 
 Services read_compose(std::string_view text, const std::string& file,
                       const VariableLookup& value_of) {
-  ComposeReading reading = begin_reading(file, value_of);
+  ComposeContext reading = begin_reading(file, value_of);
   YamlTree root = merged_documents(text, reading);
   if (const YamlTree* const include = root.find("include")) {
-    throw NeedsCompose("`include`", reading.place_of(*include).file, *include);
+    throw NeedsCompose("`include`", reading.location_of(*include).file, *include);
   }
   std::set<std::string> unset;
   const std::string project = project_of(root, reading, unset);
@@ -480,7 +481,7 @@ Services read_compose(std::string_view text, const std::string& file,
 
 Services read_with_compose(const ComposeProgram& program, std::string_view text,
                            const std::string& file, const VariableLookup& value_of) {
-  ComposeReading reading = begin_reading(file, value_of);
+  ComposeContext reading = begin_reading(file, value_of);
   std::vector<std::string> files = {file};
   if (!reading.override_file.empty()) files.push_back(reading.override_file);
   const ComposeConfig config = compose_config(program, files);

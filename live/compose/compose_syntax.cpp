@@ -169,24 +169,24 @@ std::string take_value(std::string_view& text, const VariableLookup& value_of) {
   const std::size_t closing = closing_quote(text.substr(start));
   if (closing == std::string_view::npos) {
     const std::string_view line = strings::trim(take_line(text));
-    return with_variables(strings::trim(line.substr(0, line.find(" #"))), value_of, unset);
+    return expand_variables(strings::trim(line.substr(0, line.find(" #"))), value_of, unset);
   }
   const bool is_literal = text[start] == '\'';
   std::string value(text.substr(start + 1, closing - 1));
   text.remove_prefix(start + closing);
   take_line(text);
-  if (!is_literal) return with_variables(without_escapes(value), value_of, unset);
+  if (!is_literal) return expand_variables(without_escapes(value), value_of, unset);
   for (std::size_t at = 0; (at = value.find("\\'", at)) != std::string::npos;) value.erase(at, 1);
   return value;
 }
 
 }  // namespace
 
-void ComposeReading::note(const SourcePlace& place, std::string_view text) {
+void ComposeContext::note(const SourcePlace& place, std::string_view text) {
   notes.push_back(fmt::format("{}:{}: {}", place.file, place.line, text));
 }
 
-std::string ComposeReading::path(const std::string& text) const {
+std::string ComposeContext::path(const std::string& text) const {
   const char* const home = std::getenv("HOME");
   const bool is_at_home = text == "~" || text.starts_with("~/");
   if (is_at_home && home != nullptr) return home + text.substr(1);
@@ -195,19 +195,19 @@ std::string ComposeReading::path(const std::string& text) const {
   return path;
 }
 
-const std::string& ComposeReading::text(const YamlTree& value, std::string_view name) const {
+const std::string& ComposeContext::text(const YamlTree& value, std::string_view name) const {
   if (value.is_scalar()) return value.text;
   throw error(value, fmt::format("`{}` must be a string", name));
 }
 
-int ComposeReading::number(const YamlTree& value, std::string_view name, int low, int high) const {
+int ComposeContext::number(const YamlTree& value, std::string_view name, int low, int high) const {
   const std::optional<int> number = whole<int>(text(value, name));
   if (number && *number >= low && *number <= high) return *number;
   throw error(value, fmt::format("`{}` must be a number from {} to {}, not {}", name, low, high,
                                  value.text));
 }
 
-bool ComposeReading::flag(const YamlTree& value, std::string_view name) const {
+bool ComposeContext::flag(const YamlTree& value, std::string_view name) const {
   std::string word = text(value, name);
   for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   if (word == "true" || word == "yes" || word == "y" || word == "on") return true;
@@ -215,13 +215,13 @@ bool ComposeReading::flag(const YamlTree& value, std::string_view name) const {
   throw error(value, fmt::format("`{}` must be true or false, not {}", name, value.text));
 }
 
-const std::vector<YamlField>& ComposeReading::map(const YamlTree& value,
+const std::vector<YamlField>& ComposeContext::map(const YamlTree& value,
                                                   std::string_view name) const {
   if (value.is_map() || value.is_nothing()) return value.fields;
   throw error(value, fmt::format("`{}` must be a map", name));
 }
 
-std::vector<std::string> ComposeReading::texts(const YamlTree& value, std::string_view name) const {
+std::vector<std::string> ComposeContext::texts(const YamlTree& value, std::string_view name) const {
   if (value.is_nothing()) return {};
   if (value.is_scalar()) return {value.text};
   if (!value.is_list()) throw error(value, fmt::format("`{}` must be a list", name));
@@ -230,7 +230,7 @@ std::vector<std::string> ComposeReading::texts(const YamlTree& value, std::strin
   return all;
 }
 
-std::optional<std::vector<std::string>> ComposeReading::command(const YamlTree& value,
+std::optional<std::vector<std::string>> ComposeContext::command(const YamlTree& value,
                                                                 std::string_view name) const {
   if (value.is_nothing()) return std::nullopt;
   if (value.is_list()) return texts(value, name);
@@ -239,7 +239,7 @@ std::optional<std::vector<std::string>> ComposeReading::command(const YamlTree& 
   return words;
 }
 
-VariableList ComposeReading::assignments(const YamlTree& value, std::string_view name) const {
+VariableList ComposeContext::assignments(const YamlTree& value, std::string_view name) const {
   VariableList all;
   if (value.is_map()) {
     for (const auto& [key, given] : value.fields) {
@@ -262,7 +262,7 @@ VariableList ComposeReading::assignments(const YamlTree& value, std::string_view
   return all;
 }
 
-std::chrono::nanoseconds ComposeReading::duration(const YamlTree& value,
+std::chrono::nanoseconds ComposeContext::duration(const YamlTree& value,
                                                   std::string_view name) const {
   struct Unit {
     std::string_view name;
@@ -292,7 +292,7 @@ std::chrono::nanoseconds ComposeReading::duration(const YamlTree& value,
   return std::chrono::nanoseconds(static_cast<std::int64_t>(sum));
 }
 
-std::int64_t ComposeReading::bytes(const YamlTree& value, std::string_view name) const {
+std::int64_t ComposeContext::bytes(const YamlTree& value, std::string_view name) const {
   std::string_view rest = text(value, name);
   const std::optional<double> number = take_number(rest);
   std::string unit(rest);
@@ -311,7 +311,7 @@ std::int64_t ComposeReading::bytes(const YamlTree& value, std::string_view name)
               "for example, write 64m or 1g");
 }
 
-int port_inside(std::string_view text) {
+int parse_container_port(std::string_view text) {
   const std::size_t slash = text.find('/');
   if (slash != std::string_view::npos && text.substr(slash) != "/tcp") return 0;
   text = text.substr(0, slash);
@@ -321,8 +321,8 @@ int port_inside(std::string_view text) {
   return port && *port > 0 && *port <= highest_port ? *port : 0;
 }
 
-std::string with_variables(std::string_view text, const VariableLookup& value_of,
-                           std::set<std::string>& unset) {
+std::string expand_variables(std::string_view text, const VariableLookup& value_of,
+                             std::set<std::string>& unset) {
   return VariableReader(value_of, unset).read(text, 0);
 }
 

@@ -29,8 +29,8 @@ using VariableLookup = std::function<std::optional<std::string>(const std::strin
 // ${NAME:+other}, ${NAME+other} and $$. Any other dollar sign is kept. The forms without a colon
 // treat an empty value as set. An unset variable expands to nothing and is added to `unset`. Throws
 // UsageError without a source location.
-std::string with_variables(std::string_view text, const VariableLookup& value_of,
-                           std::set<std::string>& unset);
+std::string expand_variables(std::string_view text, const VariableLookup& value_of,
+                             std::set<std::string>& unset);
 
 using VariableList = std::vector<std::pair<std::string, std::optional<std::string>>>;
 // Parses the NAME=value or NAME: value entries of an .env file, and returns each name once with its
@@ -41,21 +41,21 @@ VariableList read_variable_file(std::string_view text, const std::string& file,
 
 // The context for parsing one compose file, with typed accessors for its values. It collects notes
 // for the user.
-struct ComposeReading {
+struct ComposeContext {
   std::string file;
   std::filesystem::path folder;  // the folder that contains the file
   VariableLookup value_of;
   std::vector<std::string> notes = {};
   std::string override_file = {};
 
-  SourcePlace place_of(const YamlTree& value) const {
+  SourcePlace location_of(const YamlTree& value) const {
     return {value.is_from_override ? override_file : file, value.line, value.column};
   }
   UsageError error(const YamlTree& place, std::string message, std::string hint = "") const {
-    return place_of(place).error(std::move(message), std::move(hint));
+    return location_of(place).error(std::move(message), std::move(hint));
   }
   void note(const SourcePlace& place, std::string_view text);
-  void note(const YamlTree& place, std::string_view text) { note(place_of(place), text); }
+  void note(const YamlTree& place, std::string_view text) { note(location_of(place), text); }
   // Resolves a host path, which may be relative to the file or start with ~.
   std::string path(const std::string& text) const;
 
@@ -81,6 +81,6 @@ struct ComposeReading {
 
 // Returns the container's port in "8080:80", "127.0.0.1:8080:80/tcp" or "80", and the first one in
 // "3000-3005". Returns 0 if there is none or it is not TCP.
-int port_inside(std::string_view text);
+int parse_container_port(std::string_view text);
 
 }  // namespace faultrig::live

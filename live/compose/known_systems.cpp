@@ -99,8 +99,9 @@ bool is_idle(const std::vector<std::string>& processes) {
   });
 }
 
-std::vector<std::string> lines_for_application(const std::vector<const ServicePlan*>& services) {
-  const auto is_database = [&](const ServiceNeed& need) {
+std::vector<std::string> suggest_application_settings(
+    const std::vector<const ServicePlan*>& services) {
+  const auto is_database = [&](const ServiceDependency& need) {
     const auto needed = std::ranges::find(services, need.service, &ServicePlan::name);
     return needed != services.end() && system_of_image((*needed)->image) != nullptr;
   };
@@ -128,11 +129,11 @@ std::vector<std::string> lines_for_application(const std::vector<const ServicePl
           "answer: '*.id'"};
 }
 
-std::vector<std::string> lines_for_application(const Services& services) {
+std::vector<std::string> suggest_application_settings(const Services& services) {
   std::vector<const ServicePlan*> all;
   all.reserve(services.plans.size());
   for (const ServicePlan& service : services.plans) all.push_back(&service);
-  return lines_for_application(all);
+  return suggest_application_settings(all);
 }
 
 }  // namespace faultrig::live

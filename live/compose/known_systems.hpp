@@ -41,7 +41,8 @@ bool is_idle(const std::vector<std::string>& processes);
 // Finds the application in a compose file: a service that listens, is not a database, and depends
 // on one. Its author most likely wants that service tested, and not the database alone. Returns the
 // lines of x-faultrig that would send the clients to it, or none if there is no such service.
-std::vector<std::string> lines_for_application(const std::vector<const ServicePlan*>& services);
-std::vector<std::string> lines_for_application(const Services& services);
+std::vector<std::string> suggest_application_settings(
+    const std::vector<const ServicePlan*>& services);
+std::vector<std::string> suggest_application_settings(const Services& services);
 
 }  // namespace faultrig::live

@@ -56,7 +56,7 @@ class RedisLoginSearch {
       : service_(service), found_(found) {}
 
   void search() {
-    const std::vector<ServiceText> texts = texts_of(service_);
+    const std::vector<ServiceText> texts = configuration_texts(service_);
     const ServiceText usual = first_variable(texts, {"VALKEY_PASSWORD", "REDIS_PASSWORD"});
     add("", usual.text, usual.source);
     search_words(service_.command.value_or(std::vector<std::string>()), "the command", 0);
@@ -90,7 +90,7 @@ class RedisLoginSearch {
     };
     std::set<std::string> unset;
     try {
-      add(user, with_variables(word, inside, unset), source);
+      add(user, expand_variables(word, inside, unset), source);
     } catch (const UsageError&) {  // then the dollar sign is part of the password
     }
     add(user, word, source);
@@ -126,7 +126,7 @@ class RedisLoginSearch {
 }  // namespace
 
 ServiceLogin sql_login(const ServicePlan& service, const std::string& protocol) {
-  const std::vector<ServiceText> texts = texts_of(service);
+  const std::vector<ServiceText> texts = configuration_texts(service);
   ServiceLogin login;
   ServiceText password;
   if (protocol == "postgres") {

@@ -36,7 +36,7 @@ bool has_address(const std::string& text, const std::string& address) {
   return false;
 }
 
-void note_merged_networks(const Services& services, ComposeReading& reading) {
+void note_merged_networks(const Services& services, ComposeContext& reading) {
   for (auto one = services.plans.begin(); one != services.plans.end(); ++one) {
     for (auto other = services.plans.begin(); other != one; ++other) {
       if (std::ranges::find_first_of(one->networks, other->networks) != one->networks.end())
@@ -64,7 +64,7 @@ std::vector<WantedAddress> wanted_addresses(const Services& services) {
   }
   if (all.empty()) return all;
   for (const ServicePlan& plan : services.plans) {
-    for (const ServiceText& text : texts_of(plan)) {
+    for (const ServiceText& text : configuration_texts(plan)) {
       for (WantedAddress& wanted : all) {
         if (has_address(text.text, wanted.fixed->address)) wanted.user = plan.name;
       }
@@ -115,7 +115,7 @@ void give_other_addresses(Services& services) {
 
 }  // namespace
 
-void join_networks(Services& services, ComposeReading& reading) {
+void merge_service_networks(Services& services, ComposeContext& reading) {
   note_merged_networks(services, reading);
   for (const WantedAddress& wanted : wanted_addresses(services)) {
     const std::string why = give_address(services, wanted);

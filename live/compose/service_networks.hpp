@@ -9,6 +9,6 @@ namespace faultrig::live {
 
 // Sets Services::addresses, and adds a note for merged networks and for each address that is not
 // kept. Throws UsageError if such an address occurs in a command, a variable or a mounted file.
-void join_networks(Services& services, ComposeReading& reading);
+void merge_service_networks(Services& services, ComposeContext& reading);
 
 }  // namespace faultrig::live

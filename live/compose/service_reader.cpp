@@ -29,7 +29,7 @@ const YamlTree* declared(const YamlTree& root, const std::string& kind, const st
 
 // A name, or a path of this machine.
 ServiceMount mount_from(const YamlTree& place, const std::string& source, const YamlTree& root,
-                        ComposeReading& reading) {
+                        ComposeContext& reading) {
   ServiceMount mount;
   const bool is_path =
       source.starts_with('.') || source.starts_with('/') || source.starts_with('~');
@@ -54,7 +54,7 @@ ServiceMount mount_from(const YamlTree& place, const std::string& source, const 
   return mount;
 }
 
-ServiceMount short_form(const YamlTree& item, const YamlTree& root, ComposeReading& reading) {
+ServiceMount short_form(const YamlTree& item, const YamlTree& root, ComposeContext& reading) {
   const std::string& text = reading.text(item, "volumes");
   const std::size_t first = text.find(':');
   if (first == std::string::npos) {
@@ -73,7 +73,7 @@ ServiceMount short_form(const YamlTree& item, const YamlTree& root, ComposeReadi
 using std::chrono::nanoseconds;
 
 // Parses the key `healthcheck`. Throws UsageError.
-HealthCheck read_health_check(const YamlTree& value, const ComposeReading& reading) {
+HealthCheck read_health_check(const YamlTree& value, const ComposeContext& reading) {
   constexpr nanoseconds longest = std::chrono::hours(1);
   nanoseconds interval = std::chrono::seconds(30), timeout = std::chrono::seconds(30), grace{};
   int retries = 3;
@@ -106,7 +106,7 @@ HealthCheck read_health_check(const YamlTree& value, const ComposeReading& readi
                     std::chrono::milliseconds(1));
   };
   check.timeout = in_milliseconds(timeout);
-  check.healthy_within = std::max(in_milliseconds(grace + interval * retries), min_timeout);
+  check.healthy_within = std::max(in_milliseconds(grace + interval * retries), min_health_timeout);
   if (!test.empty()) {
     const std::optional<std::vector<std::string>> command = health_command(test);
     if (!command) {
@@ -120,7 +120,7 @@ HealthCheck read_health_check(const YamlTree& value, const ComposeReading& readi
 }
 
 // Parses the key `volumes`, in its short or long form. Throws UsageError.
-void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeReading& reading,
+void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeContext& reading,
                         ServicePlan& plan) {
   if (!value.is_list()) throw reading.error(value, "`volumes` must be a list");
   for (const YamlTree& item : value.items) {
@@ -169,7 +169,7 @@ void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeRead
 // Parses the key `configs` or `secrets`, whose entries the file declares under the same top-level
 // key. They are mounted in `folder`.
 void read_file_mounts(const YamlTree& value, const std::string& kind, const std::string& folder,
-                      const YamlTree& root, ComposeReading& reading, ServicePlan& plan) {
+                      const YamlTree& root, ComposeContext& reading, ServicePlan& plan) {
   if (!value.is_list()) throw reading.error(value, fmt::format("`{}` must be a list", kind));
   for (const YamlTree& item : value.items) {
     const YamlTree* const source = item.find("source");
@@ -203,7 +203,7 @@ void read_file_mounts(const YamlTree& value, const std::string& kind, const std:
 
 class ServiceReader {
  public:
-  ServiceReader(const YamlTree& service, const YamlTree& root, ComposeReading& reading,
+  ServiceReader(const YamlTree& service, const YamlTree& root, ComposeContext& reading,
                 ServicePlan& plan)
       : service_(service), root_(root), reading_(reading), plan_(plan) {}
 
@@ -272,7 +272,7 @@ class ServiceReader {
         {"provider", "every node must be a container"}};
     if (key.starts_with("x-") || indifferent.contains(key)) return;
     if (key == "ipc" && (value.text == "private" || value.text == "shareable")) return;
-    if (key == "extends") throw NeedsCompose("`extends`", reading_.place_of(value).file, value);
+    if (key == "extends") throw NeedsCompose("`extends`", reading_.location_of(value).file, value);
     if (const auto reader = readers().find(key); reader != readers().end()) {
       return (this->*reader->second)(value);
     }
@@ -414,7 +414,7 @@ class ServiceReader {
     if (links == nullptr) return;
     for (const std::string& link : reading_.texts(*links, "links")) {
       const std::string name = link.substr(0, link.find(':'));
-      if (std::ranges::count(plan_.needs, name, &ServiceNeed::service) > 0) continue;
+      if (std::ranges::count(plan_.needs, name, &ServiceDependency::service) > 0) continue;
       plan_.needs.push_back({name, ServiceState::started, false});
     }
   }
@@ -444,7 +444,7 @@ class ServiceReader {
       const YamlTree* const target = item.find("target");
       const YamlTree* const protocol = item.find("protocol");
       if (protocol != nullptr && protocol->text != "tcp") continue;
-      take_port(port_inside(reading_.text(target == nullptr ? item : *target, "ports")));
+      take_port(parse_container_port(reading_.text(target == nullptr ? item : *target, "ports")));
     }
     // This holds for nearly every service, so it is said once.
     const std::string note = "ports are not published; clients run inside the network";
@@ -452,7 +452,8 @@ class ServiceReader {
     if (std::ranges::none_of(reading_.notes, says_it)) reading_.note(value, note);
   }
   void read_expose(const YamlTree& value) {
-    for (const std::string& word : reading_.texts(value, "expose")) take_port(port_inside(word));
+    for (const std::string& word : reading_.texts(value, "expose"))
+      take_port(parse_container_port(word));
   }
 
   void read_host_name(const YamlTree& value) {
@@ -475,7 +476,7 @@ class ServiceReader {
             plan_.aliases.push_back(std::move(alias));
           }
         } else if (key == "ipv4_address" || key == "ipv6_address") {
-          plan_.addresses.push_back({reading_.text(given, key), reading_.place_of(given)});
+          plan_.addresses.push_back({reading_.text(given, key), reading_.location_of(given)});
         }
       }
     }
@@ -569,7 +570,7 @@ class ServiceReader {
 
   const YamlTree& service_;
   const YamlTree& root_;
-  ComposeReading& reading_;
+  ComposeContext& reading_;
   ServicePlan& plan_;
   std::map<std::string, std::string> plan_environment_;
   std::set<std::string> said_itself_;  // by `environment`
@@ -578,10 +579,10 @@ class ServiceReader {
 }  // namespace
 
 ServicePlan read_service(const std::string& name, const YamlTree& service, const YamlTree& root,
-                         ComposeReading& reading) {
+                         ComposeContext& reading) {
   ServicePlan plan;
   plan.name = name;
-  plan.place = reading.place_of(service);
+  plan.place = reading.location_of(service);
   ServiceReader(service, root, reading, plan).read();
   return plan;
 }

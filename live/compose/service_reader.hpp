@@ -14,6 +14,6 @@ namespace faultrig::live {
 
 // Parses one service. `root` is the whole file, for its top-level declarations. Throws UsageError.
 ServicePlan read_service(const std::string& name, const YamlTree& service, const YamlTree& root,
-                         ComposeReading& reading);
+                         ComposeContext& reading);
 
 }  // namespace faultrig::live

@@ -32,7 +32,7 @@ class WatchedNode {
     findings_.service = &services.plans[node->service];
   }
 
-  const NodeFindings& findings() const { return findings_; }
+  const ObservedNode& findings() const { return findings_; }
 
   void look(ServiceCluster& cluster) {
     ServiceView view = cluster.view(findings_.name);
@@ -47,7 +47,7 @@ class WatchedNode {
     findings_.unchanged_for = SurveyClock::now() - changed_;
   }
 
-  void probe(const SurveyParts& parts, const ClientPreference& wish) {
+  void probe(const ServiceSurveyContext& parts, const ClientPreference& wish) {
     if (findings_.view.ports.empty()) return;
     if (!hints_) hints_ = hints_for(*parts.services.services(), wish);
     std::vector<Endpoint> found;
@@ -123,14 +123,14 @@ class WatchedNode {
     return running.size() == 1 ? *running.begin() : "";
   }
 
-  NodeFindings findings_;
+  ObservedNode findings_;
   SurveyClock::time_point changed_ = SurveyClock::now();
   std::optional<ProbeHints> hints_;
 };
 
 class Survey {
  public:
-  explicit Survey(const SurveyParts& parts) : parts_(parts) {
+  explicit Survey(const ServiceSurveyContext& parts) : parts_(parts) {
     for (const NodeName& node : parts.cluster.nodes())
       nodes_.emplace_back(node, *parts.services.services());
   }
@@ -143,7 +143,7 @@ class Survey {
     std::erase_if(nodes_, [&](const WatchedNode& node) {
       return std::ranges::count(parts_.cluster.nodes(), node.findings().name) == 0;
     });
-    refuse_ended_nodes(parts_.cluster, &parts_.folder);
+    throw_if_node_exited(parts_.cluster, &parts_.folder);
     for (WatchedNode& node : nodes_) node.look(parts_.services);
     if (missing.empty() || !is_over()) return missing.empty();
     // A service that waits for another one is not the cause.
@@ -154,29 +154,29 @@ class Survey {
   }
 
   [[noreturn]] void give_up(const NodeName& node, const std::string& why) const {
-    refuse_silent_node({node, fmt::format("({}) was not ready", why)}, parts_.timeout,
-                       &parts_.folder);
+    throw_node_not_ready({node, fmt::format("({}) was not ready", why)}, parts_.timeout,
+                         &parts_.folder);
   }
 
   void probe(const ClientPreference& wish) {
     in_parallel(nodes_.size(), [&](std::size_t i) { nodes_[i].probe(parts_, wish); });
   }
 
-  std::vector<NodeFindings> findings() const {
-    std::vector<NodeFindings> all;
+  std::vector<ObservedNode> findings() const {
+    std::vector<ObservedNode> all;
     for (const WatchedNode& node : nodes_) all.push_back(node.findings());
     return all;
   }
 
  private:
-  const SurveyParts& parts_;
+  const ServiceSurveyContext& parts_;
   SurveyClock::time_point deadline_ = SurveyClock::now() + parts_.timeout;
   std::vector<WatchedNode> nodes_;
 };
 
 }  // namespace
 
-std::optional<ClientChoice> survey_services(const SurveyParts& parts,
+std::optional<ClientChoice> survey_services(const ServiceSurveyContext& parts,
                                             const ClientPreference& wish) {
   Survey survey(parts);
   SurveyClock::time_point required_until = SurveyClock::now();
@@ -189,9 +189,9 @@ std::optional<ClientChoice> survey_services(const SurveyParts& parts,
     const bool is_over = survey.is_over();
     survey.probe(wish);
     const bool has_waited = SurveyClock::now() - required_until >= optional_timeout;
-    const Waiting waiting = is_over      ? Waiting::no_longer
-                            : has_waited ? Waiting::for_required
-                                         : Waiting::for_everything;
+    const ServiceWaitPolicy waiting = is_over      ? ServiceWaitPolicy::no_longer
+                                      : has_waited ? ServiceWaitPolicy::for_required
+                                                   : ServiceWaitPolicy::for_everything;
     auto result = choose_clients(survey.findings(), wish, waiting);
     if (auto* const choice = std::get_if<ClientChoice>(&result)) return std::move(*choice);
     const AwaitedService& awaited = std::get<AwaitedService>(result);
@@ -202,15 +202,15 @@ std::optional<ClientChoice> survey_services(const SurveyParts& parts,
   return std::nullopt;
 }
 
-bool await_services(const SurveyParts& parts) {
+bool await_services(const ServiceSurveyContext& parts) {
   Survey survey(parts);
   for (; !parts.is_cancelled(); std::this_thread::sleep_for(between_looks)) {
     if (!survey.look()) continue;
     const Connectivity measured = parts.cluster.probe(std::chrono::seconds(1));
     const bool is_over = survey.is_over();
     if (is_over && !measured.whole())
-      refuse_unready(parts.cluster, measured, parts.timeout, &parts.folder);
-    const auto may_be_job = [](const NodeFindings& node) {
+      throw_node_unreachable(parts.cluster, measured, parts.timeout, &parts.folder);
+    const auto may_be_job = [](const ObservedNode& node) {
       return node.view.ports.empty() && node.unchanged_for < quiet_period &&
              !is_idle(node.view.processes);
     };

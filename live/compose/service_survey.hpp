@@ -15,7 +15,7 @@
 
 namespace faultrig::live {
 
-struct SurveyParts {
+struct ServiceSurveyContext {
   LiveCluster& cluster;
   ServiceCluster& services;  // the same object
   const RunFolder& folder;
@@ -26,9 +26,10 @@ struct SurveyParts {
 // Starts and probes the services, and returns the clients chosen for them, or nothing if it was
 // cancelled. Throws EnvironmentError if they are not ready within the timeout, and whatever
 // choose_clients throws.
-std::optional<ClientChoice> survey_services(const SurveyParts& parts, const ClientPreference& wish);
+std::optional<ClientChoice> survey_services(const ServiceSurveyContext& parts,
+                                            const ClientPreference& wish);
 // Like survey_services, for clients that need no probe because their ports are set already. Returns
 // false if it was cancelled.
-bool await_services(const SurveyParts& parts);
+bool await_services(const ServiceSurveyContext& parts);
 
 }  // namespace faultrig::live

@@ -32,7 +32,7 @@ void add_mounted_files(const ServiceMount& mount, std::vector<ServiceText>& text
 
 }  // namespace
 
-std::vector<ServiceText> texts_of(const ServicePlan& service) {
+std::vector<ServiceText> configuration_texts(const ServicePlan& service) {
   std::vector<ServiceText> texts;
   for (const auto& words : {service.entrypoint, service.command}) {
     if (!words) continue;

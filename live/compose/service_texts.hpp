@@ -16,6 +16,6 @@ struct ServiceText {
 
 // Returns the service's configuration texts. Skips files of more than 256 KiB, and all but the
 // first 200 entries of a folder.
-std::vector<ServiceText> texts_of(const ServicePlan& service);
+std::vector<ServiceText> configuration_texts(const ServicePlan& service);
 
 }  // namespace faultrig::live

@@ -44,7 +44,7 @@ struct ServiceMount {
 };
 
 // The lower bound of HealthCheck::healthy_within, which allows for slow hosts.
-inline constexpr std::chrono::milliseconds min_timeout{10'000};
+inline constexpr std::chrono::milliseconds min_health_timeout{10'000};
 
 // A command in the container that succeeds once the service serves.
 struct HealthCheck {
@@ -69,7 +69,7 @@ inline std::optional<std::vector<std::string>> health_command(
 
 enum class ServiceState { started, healthy, completed };
 // An entry of `depends_on`.
-struct ServiceNeed {
+struct ServiceDependency {
   std::string service;
   ServiceState state = ServiceState::started;
   bool is_required = true;  // if false, the dependency is ignored when that service does not run
@@ -89,7 +89,7 @@ struct ServicePlan {
   std::vector<std::pair<std::string, std::string>> environment;
   std::vector<ServiceMount> mounts;
   std::optional<HealthCheck> health;  // if absent, the image's
-  std::vector<ServiceNeed> needs;
+  std::vector<ServiceDependency> needs;
   std::string user, folder, host_name;  // if empty: the image's user and folder, the node's name
   std::vector<std::string> aliases;     // additional DNS names
   // extra /etc/hosts entries: name, address
@@ -114,7 +114,8 @@ struct ServiceNode {
 // The block x-faultrig.
 struct ComposeOptions {
   std::vector<std::string> ask;  // the services that clients use; if empty, chosen by probing
-  std::vector<std::string> workloads, promises;  // `promises` are consistency models
+  std::vector<std::string> workloads,
+      consistency_models;  // `consistency_models` are consistency models
   std::string leader_log;
   FailurePolicy failures;
   Options client;  // as [client] of a manifest: protocol, port, isolation ...

@@ -25,7 +25,7 @@ void limit(int resource, unsigned long value, const char* name) {
   const rlim_t most = given.rlim_max < value ? given.rlim_max : value;
   const rlimit wanted{most, most};
   if (::setrlimit(static_cast<__rlimit_resource_t>(resource), &wanted) != 0) {
-    refuse_to_confine(std::string("limit its ") + name);
+    fail_confinement(std::string("limit its ") + name);
   }
 }
 
@@ -33,13 +33,14 @@ std::string refused_words;  // as long as the mark is known to us alone
 
 }  // namespace
 
-void take_mark() {
-  refused_words = confinement_refused();
+void hide_confinement_token() {
+  refused_words = confinement_error_prefix();
   // Others may read the environment that we were started with.
-  if (char* mark = std::getenv(confinement_mark)) ::explicit_bzero(mark, std::strlen(mark));
+  if (char* mark = std::getenv(confinement_token_variable))
+    ::explicit_bzero(mark, std::strlen(mark));
 }
 
-void refuse_to_confine(const std::string& action) {
+void fail_confinement(const std::string& action) {
   const std::string text = refused_words + action + ": " + std::strerror(errno) + "\n";
   [[maybe_unused]] const ssize_t told = ::write(STDERR_FILENO, text.data(), text.size());
   ::_exit(could_not_confine);
@@ -48,7 +49,7 @@ void refuse_to_confine(const std::string& action) {
 void join_group(const std::string& folder) {
   const int processes = ::open((folder + "/cgroup.procs").c_str(), O_WRONLY | O_CLOEXEC);
   if (processes < 0 || ::write(processes, "0", 1) != 1) {
-    refuse_to_confine("join the control group " + folder);
+    fail_confinement("join the control group " + folder);
   }
   ::close(processes);
 }
@@ -67,7 +68,7 @@ void set_resource_limits(const ConfineOptions& options) {
 void filter_system_calls() {
   const auto check = [](int result) {
     errno = -result;
-    if (result != 0) refuse_to_confine("filter its system calls");
+    if (result != 0) fail_confinement("filter its system calls");
   };
   scmp_filter_ctx filter = ::seccomp_init(SCMP_ACT_ALLOW);
   check(::seccomp_attr_set(filter, SCMP_FLTATR_API_SYSRAWRC, 1));

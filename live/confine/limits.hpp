@@ -16,19 +16,19 @@ struct ConfineOptions {
   unsigned long memory_mb = 512;
   unsigned long cpu_s = 900;
   unsigned long disk_mb = 64;
-  unsigned user = 65534;  // the user id to run as, if we are root
-  bool tells = false;     // only print how the program would be confined
+  unsigned user = 65534;    // the user id to run as, if we are root
+  bool is_dry_run = false;  // only print how the program would be confined
   std::vector<std::string> command;
 };
 
-// Saves the secret token of confinement_refused() and erases it from the environment, so that the
-// confined program cannot forge that message. Call it before the first fork.
-void take_mark();
-// Prints confinement_refused(), `action` and the reason, and exits with status 125.
-[[noreturn]] void refuse_to_confine(const std::string& action);
+// Saves the secret token of confinement_error_prefix() and erases it from the environment, so that
+// the confined program cannot forge that message. Call it before the first fork.
+void hide_confinement_token();
+// Prints confinement_error_prefix(), `action` and the reason, and exits with status 125.
+[[noreturn]] void fail_confinement(const std::string& action);
 
 // The functions below apply to the calling process and its descendants. They call
-// `refuse_to_confine` if the kernel refuses.
+// `fail_confinement` if the kernel refuses.
 //
 // Joins the cgroup in `folder`, which limits their total memory.
 void join_group(const std::string& folder);

@@ -55,7 +55,7 @@ ConfineOptions read_arguments(int count, char** words) {
     } else if (word == "--may-write") {
       options.may_write = true;
     } else if (word == "--tell") {
-      options.tells = true;
+      options.is_dry_run = true;
     } else if (word == "--hide") {
       options.hidden.push_back(next(i));
     } else if (word == "--show") {
@@ -75,7 +75,8 @@ ConfineOptions read_arguments(int count, char** words) {
     }
   }
   if (options.folder.empty()) refuse_arguments("--folder is missing");
-  if (options.command.empty() && !options.tells) refuse_arguments("there is no program to run");
+  if (options.command.empty() && !options.is_dry_run)
+    refuse_arguments("there is no program to run");
   return options;
 }
 
@@ -84,7 +85,7 @@ void become_nobody(unsigned user) {
   if (::geteuid() != 0) return;
   if (::setgroups(0, nullptr) != 0 || ::setresgid(user, user, user) != 0 ||
       ::setresuid(user, user, user) != 0) {
-    refuse_to_confine("run it as another user");
+    fail_confinement("run it as another user");
   }
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // forgotten with the user
 }
@@ -116,20 +117,20 @@ void clear_environment() {
   ::execvp(words[0], words.data());
   const std::string& program = options.command.front();
   // What has a path was to be in the folder; all else is the machine's.
-  if (program.find('/') == std::string::npos) refuse_to_confine("find " + program);
+  if (program.find('/') == std::string::npos) fail_confinement("find " + program);
   say(STDERR_FILENO, "cannot run " + program + ": " + std::strerror(errno) + "\n");
   ::_exit(cannot_run);
 }
 
 [[noreturn]] void run_with_limits(const ConfineOptions& options, const std::string& why) {
-  if (options.tells) {
+  if (options.is_dry_run) {
     const char* const as_whom = ::geteuid() == 0 ? "as another user"
                                                  : "as the same user, whose "
                                                    "files it can read";
     say(STDOUT_FILENO, std::string("with limits only, ") + as_whom + " (cannot " + why + ")\n");
     ::_exit(0);
   }
-  if (::chdir(options.folder.c_str()) != 0) refuse_to_confine("enter " + options.folder);
+  if (::chdir(options.folder.c_str()) != 0) fail_confinement("enter " + options.folder);
   become_program(options);
 }
 
@@ -148,17 +149,17 @@ void clear_environment() {
 // `failure` closes by itself when the program runs.
 [[noreturn]] void run_in_view(const ConfineOptions& options, int failure) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (const std::string why = make_view(options); !why.empty()) {
+  if (const std::string why = make_confined_root(options); !why.empty()) {
     say(failure, why);
     ::_exit(wrong_usage);
   }
-  if (options.tells) {
+  if (options.is_dry_run) {
     say(STDOUT_FILENO, std::string(confined_in_namespaces) + "\n");
     ::_exit(0);
   }
   // Not the program itself: signals do not end a first process.
   const pid_t program = ::fork();
-  if (program < 0) refuse_to_confine("make a process");
+  if (program < 0) fail_confinement("make a process");
   if (program == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     become_program(options);
@@ -175,7 +176,7 @@ void clear_environment() {
     ::_exit(wrong_usage);
   }
   const pid_t child = ::fork();
-  if (child < 0) refuse_to_confine("make a process");
+  if (child < 0) fail_confinement("make a process");
   if (child == 0) run_in_view(options, failure);
   ::close(failure);
   accompany(child);
@@ -184,14 +185,14 @@ void clear_environment() {
 int confine(const ConfineOptions& options) {
   if (!options.group.empty()) join_group(options.group);
   int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) refuse_to_confine("make a pipe");
+  if (::pipe2(ends, O_CLOEXEC) != 0) fail_confinement("make a pipe");
   // High numbers: the view uses low ones.
   const int reads = ::fcntl(ends[0], F_DUPFD_CLOEXEC, 10);
   const int writes = ::fcntl(ends[1], F_DUPFD_CLOEXEC, 10);
   ::close(ends[0]);
   ::close(ends[1]);
   const pid_t child = ::fork();
-  if (child < 0) refuse_to_confine("make a process");
+  if (child < 0) fail_confinement("make a process");
   if (child == 0) enter(options, writes);
   ::close(writes);
   char why[512];
@@ -207,6 +208,6 @@ int confine(const ConfineOptions& options) {
 }  // namespace faultrig::live
 
 int main(int argc, char** argv) {
-  faultrig::live::take_mark();
+  faultrig::live::hide_confinement_token();
   return faultrig::live::confine(faultrig::live::read_arguments(argc, argv));
 }

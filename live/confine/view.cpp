@@ -134,11 +134,11 @@ std::string enter_namespaces() {
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
   if (::unshare(own_namespaces | CLONE_NEWUSER) != 0) return because("make namespaces");
-  if (!map_to_ordinary_user(user, group)) refuse_to_confine("map its user");
+  if (!map_to_ordinary_user(user, group)) fail_confinement("map its user");
   return "";
 }
 
-std::string make_view(const ConfineOptions& options) {
+std::string make_confined_root(const ConfineOptions& options) {
   const int folder = ::open(options.folder.c_str(), O_PATH | O_DIRECTORY);
   if (folder < 0) return because("open " + options.folder);
   if (folder != 3 && (::dup2(folder, 3) != 3 || ::close(folder) != 0))

@@ -16,6 +16,6 @@ inline constexpr const char* confined_folder = "/submission";
 std::string enter_namespaces();
 // Builds the new root file system in those namespaces, and changes to the program's folder. Returns
 // an empty string, or the reason for a failure, after which the calling process is unusable.
-std::string make_view(const ConfineOptions& options);
+std::string make_confined_root(const ConfineOptions& options);
 
 }  // namespace faultrig::live

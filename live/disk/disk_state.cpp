@@ -7,7 +7,7 @@
 
 namespace faultrig::live {
 
-int DiskState::refusal(bool grows) {
+int DiskState::injected_error(bool grows) {
   const int error = is_broken ? EIO : is_full && grows ? ENOSPC : 0;
   if (error != 0) ++refused;
   return error;

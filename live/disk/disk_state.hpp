@@ -47,7 +47,7 @@ struct DiskState {
 
   // Returns the errno with which an active fault fails a call, and counts it; returns 0 if the call
   // may proceed. `grows` says whether the call needs more space.
-  int refusal(bool grows);
+  int injected_error(bool grows);
 };
 
 }  // namespace faultrig::live

@@ -7,21 +7,21 @@
 
 namespace faultrig::live {
 
-class FolderEntries {
+class DirectoryCursor {
  public:
-  // Opens the directory that the descriptor refers to. On failure, `are_open` returns false and
+  // Opens the directory that the descriptor refers to. On failure, `is_open` returns false and
   // errno is set.
-  explicit FolderEntries(int folder);
-  ~FolderEntries();
-  FolderEntries(const FolderEntries&) = delete;
-  FolderEntries& operator=(const FolderEntries&) = delete;
-  bool are_open() const { return entries_ != nullptr; }
+  explicit DirectoryCursor(int folder);
+  ~DirectoryCursor();
+  DirectoryCursor(const DirectoryCursor&) = delete;
+  DirectoryCursor& operator=(const DirectoryCursor&) = delete;
+  bool is_open() const { return entries_ != nullptr; }
 
   // Seeks to just after the entry with this `d_off`. An offset of 0 rewinds, which makes new
   // entries visible.
-  void go_to(off_t offset);
-  const dirent* next();  // returns the current entry without advancing; nullptr at the end
-  void pass();           // advances to the following entry
+  void seek(off_t offset);
+  const dirent* peek();  // returns the current entry without advancing; nullptr at the end
+  void advance();        // advances to the following entry
 
  private:
   DIR* entries_ = nullptr;

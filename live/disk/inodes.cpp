@@ -7,8 +7,8 @@ namespace faultrig::live {
 Inodes::Inodes(Descriptor folder) {
   struct stat about {};
   if (::fstat(folder.get(), &about) != 0) return;
-  const Place place{about.st_dev, about.st_ino};
-  known_.emplace(root, Known{std::move(folder), place, 1});
+  const FileKey place{about.st_dev, about.st_ino};
+  known_.emplace(root, KnownFile{std::move(folder), place, 1});
   ids_.emplace(place, root);
 }
 
@@ -24,10 +24,10 @@ Inodes::Id Inodes::look_up(Id folder, const char* name, struct stat& about) {
   }
   Descriptor file(::openat(at(folder), name, O_PATH | O_NOFOLLOW | O_CLOEXEC));
   if (!file.is_open() || ::fstat(file.get(), &about) != 0) return 0;
-  const Place place{about.st_dev, about.st_ino};
+  const FileKey place{about.st_dev, about.st_ino};
   const std::lock_guard lock(mutex_);
   const auto [entry, is_new] = ids_.try_emplace(place, last_ + 1);
-  if (is_new) known_.emplace(++last_, Known{std::move(file), place, 0});
+  if (is_new) known_.emplace(++last_, KnownFile{std::move(file), place, 0});
   ++known_.at(entry->second).times;
   return entry->second;
 }
@@ -60,7 +60,7 @@ Inodes::Id Inodes::id_of(ino_t number) {
 Inodes::Id Inodes::add_hidden(std::string name, Descriptor file) {
   hidden_name_ = std::move(name);
   hidden_ = ++last_;
-  known_.emplace(hidden_, Known{std::move(file), {}, 1});
+  known_.emplace(hidden_, KnownFile{std::move(file), {}, 1});
   return hidden_;
 }
 

@@ -41,15 +41,15 @@ class Inodes {
   Id add_hidden(std::string name, Descriptor file);
 
  private:
-  using Place = std::pair<dev_t, ino_t>;  // cannot be reused while we keep the file open
-  struct Known {
+  using FileKey = std::pair<dev_t, ino_t>;  // cannot be reused while we keep the file open
+  struct KnownFile {
     Descriptor file;
-    Place place;
+    FileKey place;
     std::uint64_t times = 0;  // the reference count
   };
   std::mutex mutex_;
-  std::unordered_map<Id, Known> known_;
-  std::map<Place, Id> ids_;
+  std::unordered_map<Id, KnownFile> known_;
+  std::map<FileKey, Id> ids_;
   std::string hidden_name_;
   Id hidden_ = 0;
   Id last_ = root;  // ids are never used twice

@@ -43,7 +43,7 @@ std::string fail_power(DiskState& state, MountedDisk& mounted, Random& random) {
   if (state.gate.is_power_failing() && state.is_fully_synced) state.log.sync_all();
   const UndoLog::Result result = state.log.fail_power(random);
   state.gate.end_power_failure();
-  mounted.show_anew(result.changed);
+  mounted.invalidate_caches(result.changed);
   const DiskLoss& loss = result.loss;
   return fmt::format("{} {} {:d} {}", loss.writes, loss.bytes, loss.torn, loss.entries);
 }
@@ -97,7 +97,7 @@ std::string answer(const std::string& line, DiskState& state, MountedDisk& mount
     const FileDamage damage{static_cast<FileDamage::Kind>(kind),
                             static_cast<std::uint64_t>(amount)};
     const DamagedFiles damaged = damager.damage(damage, selection, random);
-    mounted.show_anew();
+    mounted.invalidate_caches();
     return fmt::format("{} {}", damaged.amount, damaged.where);
   }
   return "unknown";
@@ -150,7 +150,7 @@ int run(const std::string& folder, std::uint64_t seed, const std::string& space)
   detector.stop();
   // A process that still has a file open is told that the disk is gone, as soon as we are. Waiting
   // for the last answer instead would be waiting for ourselves.
-  mounted.give_back();
+  mounted.unmount();
   server.detach();
   ::_exit(0);
 }

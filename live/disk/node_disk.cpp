@@ -78,7 +78,7 @@ NodeDisk::NodeDisk(const NodeName& node, const std::filesystem::path& folder, st
       ::posix_spawn(&program_, words[0].c_str(), &actions, nullptr, arguments, environ);
   ::posix_spawn_file_actions_destroy(&actions);
   if (error != 0) throw EnvironmentError("cannot run", words[0], error);
-  const std::string said = ask("");
+  const std::string said = send_request("");
   if (said != "ready") {
     throw EnvironmentError("cannot set up a fault-injecting disk for", "node " + node, 0, said);
   }
@@ -103,7 +103,7 @@ NodeDisk::~NodeDisk() {
 }
 
 // An empty request only waits for a line.
-std::string NodeDisk::ask(const std::string& request) {
+std::string NodeDisk::send_request(const std::string& request) {
   const auto lost = [&](int error) {
     return EnvironmentError("cannot reach the disk of", "node " + node_, error);
   };
@@ -129,10 +129,10 @@ std::string NodeDisk::ask(const std::string& request) {
   return answer;
 }
 
-void NodeDisk::begin_power_failure() { ask("cut"); }
+void NodeDisk::begin_power_failure() { send_request("cut"); }
 
 PowerLoss NodeDisk::fail_power() {
-  std::istringstream words(ask("power"));
+  std::istringstream words(send_request("power"));
   PowerLoss loss;
   int torn = 0;
   words >> loss.lost_writes >> loss.lost_bytes >> torn >> loss.lost_entries;
@@ -141,11 +141,12 @@ PowerLoss NodeDisk::fail_power() {
 }
 
 void NodeDisk::set(const DiskRule& rule) {
-  ask(fmt::format("rule {} {:d} {:d}", rule.sync_delay.count(), rule.is_full, rule.is_broken));
+  send_request(
+      fmt::format("rule {} {:d} {:d}", rule.sync_delay.count(), rule.is_full, rule.is_broken));
 }
 
 DiskCounters NodeDisk::counters() {
-  std::istringstream words(ask("count"));
+  std::istringstream words(send_request("count"));
   DiskCounters counters;
   words >> counters.synced >> counters.delayed >> counters.refused;
   return counters;
@@ -154,11 +155,11 @@ DiskCounters NodeDisk::counters() {
 void NodeDisk::set_crash_points(const CrashPointRule& rule) {
   std::string request = fmt::format("crash {:d}", rule.is_inverted);
   for (const std::string& site : rule.sites) request += '\t' + site;
-  ask(request);
+  send_request(request);
 }
 
 CrashPointStatus NodeDisk::crash_points() {
-  std::istringstream fields(ask("sites"));
+  std::istringstream fields(send_request("sites"));
   CrashPointStatus status;
   std::getline(fields, status.reached, '\t');
   std::string site;
@@ -173,7 +174,7 @@ DamagedFiles NodeDisk::damage_files(const FileDamage& damage) {
   for (const std::string& pattern : damageable_.only) request += "\t+" + pattern;
   for (const std::string& pattern : damageable_.spared) request += "\t-" + pattern;
   std::ranges::replace(request, '\n', '?');  // which matches a newline too
-  std::istringstream words(ask(request));
+  std::istringstream words(send_request(request));
   DamagedFiles damaged;
   words >> damaged.amount;
   std::getline(words.ignore(), damaged.where);

@@ -45,7 +45,7 @@ class NodeDisk {
   DamagedFiles damage_files(const FileDamage& damage);
 
  private:
-  std::string ask(const std::string& request);
+  std::string send_request(const std::string& request);
 
   NodeName node_;
   FileSelection damageable_;

@@ -24,7 +24,7 @@
 namespace faultrig::live {
 namespace {
 
-constexpr double remembered_s = 1e6;  // by the kernel, until show_anew()
+constexpr double remembered_s = 1e6;  // by the kernel, until invalidate_caches()
 constexpr unsigned max_disk_threads = 10'000;
 
 DiskState& disk(fuse_req_t request) {
@@ -39,7 +39,7 @@ void tell(fuse_req_t request, ssize_t result) { ::fuse_reply_err(request, result
 
 // True: the call was answered with an error, as the disk was told.
 bool refuses(fuse_req_t request, bool grows) {
-  const int error = disk(request).refusal(grows);
+  const int error = disk(request).injected_error(grows);
   if (error != 0) ::fuse_reply_err(request, error);
   return error != 0;
 }
@@ -413,14 +413,14 @@ void seek(fuse_req_t request, fuse_ino_t, off_t offset, int whence, fuse_file_in
 
 // --- Directory listings ---
 
-FolderEntries& entries_of(const fuse_file_info* info) {
+DirectoryCursor& entries_of(const fuse_file_info* info) {
   // NOLINTNEXTLINE(performance-no-int-to-ptr): libfuse keeps a number
-  return *reinterpret_cast<FolderEntries*>(info->fh);
+  return *reinterpret_cast<DirectoryCursor*>(info->fh);
 }
 
 void open_folder(fuse_req_t request, fuse_ino_t id, fuse_file_info* info) {
-  auto entries = std::make_unique<FolderEntries>(at(request, id));
-  if (!entries->are_open()) return tell(request, -1);
+  auto entries = std::make_unique<DirectoryCursor>(at(request, id));
+  if (!entries->is_open()) return tell(request, -1);
   info->fh = reinterpret_cast<std::uint64_t>(entries.get());
   if (::fuse_reply_open(request, info) == 0) (void)entries.release();
 }
@@ -429,9 +429,9 @@ void read_folder(fuse_req_t request, fuse_ino_t, std::size_t size, off_t offset,
                  fuse_file_info* info) {
   std::string told(size, '\0');
   std::size_t used = 0;
-  FolderEntries& entries = entries_of(info);
-  entries.go_to(offset);
-  while (const dirent* entry = entries.next()) {
+  DirectoryCursor& entries = entries_of(info);
+  entries.seek(offset);
+  while (const dirent* entry = entries.peek()) {
     struct stat about {};
     about.st_ino = entry->d_ino;
     about.st_mode = DTTOIF(entry->d_type);
@@ -439,7 +439,7 @@ void read_folder(fuse_req_t request, fuse_ino_t, std::size_t size, off_t offset,
                                                    entry->d_name, &about, entry->d_off);
     if (needed > size - used) break;
     used += needed;
-    entries.pass();
+    entries.advance();
   }
   ::fuse_reply_buf(request, told.data(), used);
 }
@@ -532,7 +532,7 @@ void MountedDisk::serve() {
   ::fuse_loop_cfg_destroy(config);
 }
 
-void MountedDisk::show_anew(const std::vector<UndoLog::Entry>& changed) {
+void MountedDisk::invalidate_caches(const std::vector<UndoLog::Entry>& changed) {
   for (const UndoLog::Entry& entry : changed) {
     const Inodes::Id folder = state_.inodes.id_of(entry.folder);
     if (folder == 0) continue;
@@ -544,6 +544,6 @@ void MountedDisk::show_anew(const std::vector<UndoLog::Entry>& changed) {
   }
 }
 
-void MountedDisk::give_back() { ::umount2(place_.c_str(), MNT_DETACH); }
+void MountedDisk::unmount() { ::umount2(place_.c_str(), MNT_DETACH); }
 
 }  // namespace faultrig::live

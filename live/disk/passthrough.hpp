@@ -23,8 +23,8 @@ class MountedDisk {
   void serve();  // handles requests until the process exits
   // Invalidates the kernel's caches of all files and of the `changed` directory entries. Call it
   // after changing the backing folder directly.
-  void show_anew(const std::vector<UndoLog::Entry>& changed = {});
-  void give_back();  // unmounts lazily: files that are open are still served
+  void invalidate_caches(const std::vector<UndoLog::Entry>& changed = {});
+  void unmount();  // unmounts lazily: files that are open are still served
 
  private:
   DiskState& state_;

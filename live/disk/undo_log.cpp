@@ -41,7 +41,7 @@ void restore_size(int file, std::uint64_t size) {
 
 }  // namespace
 
-bool UndoLog::remember(DiskChange::Kind kind, int file, off_t offset, off_t end) {
+bool UndoLog::record_change(DiskChange::Kind kind, int file, off_t offset, off_t end) {
   struct stat about {};
   if (::fstat(file, &about) != 0) return false;
   Change change{{kind, about.st_ino, static_cast<std::uint64_t>(offset),
@@ -70,7 +70,7 @@ bool UndoLog::remember(DiskChange::Kind kind, int file, off_t offset, off_t end)
 ssize_t UndoLog::write(int file, const char* bytes, std::size_t size, off_t offset) {
   const std::lock_guard lock(mutex_);
   const off_t end = offset + static_cast<off_t>(size);
-  if (!remember(DiskChange::Kind::write, file, offset, end)) return -1;
+  if (!record_change(DiskChange::Kind::write, file, offset, end)) return -1;
   const ssize_t written = ::pwrite(file, bytes, size, offset);
   if (written > 0) {
     changes_.back().what.length = static_cast<std::uint64_t>(written);
@@ -85,7 +85,8 @@ int UndoLog::truncate(int file, off_t size) {
   struct stat about {};
   if (::fstat(file, &about) != 0) return -1;
   if (size == about.st_size) return ::ftruncate(file, size);
-  if (!remember(DiskChange::Kind::resize, file, std::min(size, about.st_size), about.st_size)) {
+  if (!record_change(DiskChange::Kind::resize, file, std::min(size, about.st_size),
+                     about.st_size)) {
     return -1;
   }
   const int result = ::ftruncate(file, size);
@@ -95,13 +96,13 @@ int UndoLog::truncate(int file, off_t size) {
 
 int UndoLog::clear(int file, int mode, off_t offset, off_t length) {
   const std::lock_guard lock(mutex_);
-  if (!remember(DiskChange::Kind::resize, file, offset, offset + length)) return -1;
+  if (!record_change(DiskChange::Kind::resize, file, offset, offset + length)) return -1;
   const int result = ::fallocate(file, mode, offset, length);
   if (result != 0) changes_.pop_back();
   return result;
 }
 
-UndoLog::Place UndoLog::place_of(int folder, const char* name) const {
+UndoLog::EntryLocation UndoLog::location_of(int folder, const char* name) const {
   return {{inode_number(folder), name}, backing_.path_of(folder, name)};
 }
 
@@ -110,7 +111,7 @@ int UndoLog::create(int folder, const char* name, const std::function<int()>& ma
   const int result = make();
   if (result < 0) return result;
   note_inode(inode_number(folder, name), SyncScope::data);
-  add({.what = {}, .to = place_of(folder, name)});
+  add({.what = {}, .to = location_of(folder, name)});
   return result;
 }
 
@@ -119,7 +120,7 @@ int UndoLog::remove(int folder, const char* name, int flags) {
   std::shared_ptr<Descriptor> removed = hold_entry(folder, name);
   if (removed == nullptr || ::unlinkat(folder, name, flags) != 0) return -1;
   note_inode(inode_number(removed->get()), SyncScope::all);
-  add({.what = {}, .file = std::move(removed), .from = place_of(folder, name)});
+  add({.what = {}, .file = std::move(removed), .from = location_of(folder, name)});
   return 0;
 }
 
@@ -135,8 +136,8 @@ int UndoLog::rename(int from, const char* name, int to, const char* new_name, un
   if (replaced != nullptr) note_inode(inode_number(replaced->get()), SyncScope::all);
   add({.what = {},
        .file = is_exchange ? nullptr : std::move(replaced),
-       .from = place_of(from, name),
-       .to = place_of(to, new_name),
+       .from = location_of(from, name),
+       .to = location_of(to, new_name),
        .is_exchange = is_exchange});
   return 0;
 }

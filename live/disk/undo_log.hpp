@@ -73,7 +73,7 @@ class UndoLog {
 
  private:
   using Clock = std::chrono::steady_clock;
-  struct Place {
+  struct EntryLocation {
     Entry entry;
     std::string path;  // as it was right after the change; empty if the entry is unused
   };
@@ -82,8 +82,8 @@ class UndoLog {
     Clock::time_point at = Clock::now();
     std::shared_ptr<Descriptor> file = {};  // the file that was changed, removed or replaced
     std::string before = {};                // the bytes that were at what.offset
-    Place from = {};                        // the entry that was removed or renamed
-    Place to = {};                          // the entry that was created, or the new name
+    EntryLocation from = {};                // the entry that was removed or renamed
+    EntryLocation to = {};                  // the entry that was created, or the new name
     bool is_exchange = false;
     bool allocates = false;  // a write that extends the file or fills a hole
     std::uint64_t number = 0;
@@ -94,8 +94,8 @@ class UndoLog {
   };
 
   // Logs a change and saves the bytes that it is about to overwrite. Returns false on failure.
-  bool remember(DiskChange::Kind kind, int file, off_t offset, off_t end);
-  Place place_of(int folder, const char* name) const;
+  bool record_change(DiskChange::Kind kind, int file, off_t offset, off_t end);
+  EntryLocation location_of(int folder, const char* name) const;
   void add(Change change);
   void note_inode(ino_t file, SyncScope needed_by);
   void forget_old();

@@ -14,7 +14,7 @@ namespace {
 
 void run_builder(const std::vector<std::string>& command, const std::string& builder,
                  const ServicePlan& service) {
-  const ChildResult result = run_to_end(command, ChildOutput::output_and_errors);
+  const ChildResult result = run_child_process(command, ChildOutput::output_and_errors);
   if (result.exit_code == 0) return;
   throw build_failure("build the image of service " + service.name,
                       fmt::format("`{}` exited with status {}", builder, result.exit_code),

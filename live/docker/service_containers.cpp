@@ -141,7 +141,7 @@ class ServicePlanner {
     const auto retries = std::clamp<std::int64_t>(own->integer_or("Retries", 0), 3, 1'000);
     check.healthy_within =
         std::max(milliseconds("StartPeriod", 1) + milliseconds("Interval", default_value) * retries,
-                 min_timeout);
+                 min_health_timeout);
     return check;
   }
 
@@ -248,7 +248,7 @@ void add_sdk_output(ContainerPlan& node, const ServicePlan& service, const NodeP
 std::size_t machine_for(const Services& services, const ServicePlan& job) {
   for (std::size_t i = 0; i < services.nodes.size(); ++i) {
     const auto& needs = services.plans[services.nodes[i].service].needs;
-    if (std::ranges::count(needs, job.name, &ServiceNeed::service) > 0) return i;
+    if (std::ranges::count(needs, job.name, &ServiceDependency::service) > 0) return i;
   }
   return 0;
 }

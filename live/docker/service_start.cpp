@@ -62,23 +62,23 @@ bool ServiceStart::holds(const NodeName& node) {
 void ServiceStart::advance() {
   if (is_complete_) return;
   for (Member& member : members_) {
-    if (member.is_started) look_at(member);
+    if (member.is_started) poll_member(member);
   }
   for (Member& member : members_) {
-    if (member.is_started || !needs_of(member).empty()) continue;
+    if (member.is_started || !unmet_dependencies(member).empty()) continue;
     member.runner->start();
     member.is_started = true;
     member.started_at = steady_clock::now();
   }
 }
 
-void ServiceStart::look_at(Member& member) {
+void ServiceStart::poll_member(Member& member) {
   if (member.is_done) return;
   const bool is_job = member.own != nullptr;
   const NodeStatus status = member.runner->status();
   if (status.state != NodeState::exited) {
     // A job often inherits the health check of a server's image, which it could never pass.
-    if (!is_job || is_awaited_healthy(member)) look_at_health(member);
+    if (!is_job || is_awaited_healthy(member)) poll_health(member);
     return;
   }
   member.is_healthy = false;
@@ -87,7 +87,7 @@ void ServiceStart::look_at(Member& member) {
   if (is_job && !member.service->restarts) {
     throw EnvironmentError("cannot get the target ready:",
                            fmt::format("the job {} ended with {}", member.name, status.how), 0,
-                           last_words_of(member));
+                           last_output_of(member));
   }
   // Many programs exit until the service they need is up, and rely on being restarted.
   if (!member.service->restarts) return;
@@ -96,7 +96,7 @@ void ServiceStart::look_at(Member& member) {
   member.started_at = steady_clock::now();
 }
 
-std::string ServiceStart::last_words_of(const Member& job) {
+std::string ServiceStart::last_output_of(const Member& job) {
   return fmt::format("it last printed: {} (see nodes/{}/log.txt)",
                      last_line_of(fmt::format("{}", fmt::join(last_lines(job.log, 1), ""))),
                      job.name);
@@ -104,7 +104,7 @@ std::string ServiceStart::last_words_of(const Member& job) {
 
 bool ServiceStart::is_awaited_healthy(const Member& member) const {
   return std::ranges::any_of(members_, [&](const Member& other) {
-    return std::ranges::any_of(other.service->needs, [&](const ServiceNeed& need) {
+    return std::ranges::any_of(other.service->needs, [&](const ServiceDependency& need) {
       return need.service == member.service->name && need.state == ServiceState::healthy;
     });
   });
@@ -112,28 +112,29 @@ bool ServiceStart::is_awaited_healthy(const Member& member) const {
 
 // By commands of ours: the engine would wait an interval before its first look, and go on looking
 // when nobody wants to know any more.
-void ServiceStart::look_at_health(Member& member) {
+void ServiceStart::poll_health(Member& member) {
   if (member.is_healthy) return;
   const HealthCheck& check = member.check;
   if (check.is_off || check.command.empty()) {
-    refuse_vain_waiting(member);
+    reject_wait_without_health_check(member);
     member.is_healthy = true;
     return;
   }
-  if (!member.look.valid()) {
-    member.look = std::async(std::launch::async, [container = member.runner->container(), &check] {
-      try {
-        return container.run(check.command, check.timeout);
-      } catch (const EnvironmentError& error) {
-        return CommandResult{-1, error.what()};
-      }
-    });
+  if (!member.pending_check.valid()) {
+    member.pending_check =
+        std::async(std::launch::async, [container = member.runner->container(), &check] {
+          try {
+            return container.run(check.command, check.timeout);
+          } catch (const EnvironmentError& error) {
+            return CommandResult{-1, error.what()};
+          }
+        });
     return;
   }
-  if (member.look.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return;
-  const CommandResult result = member.look.get();
+  if (member.pending_check.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return;
+  const CommandResult result = member.pending_check.get();
   member.is_healthy = result.exit_code == 0;
-  member.check_said = result.output;
+  member.check_output = result.output;
   if (member.is_healthy || steady_clock::now() - member.started_at < check.healthy_within) return;
   throw EnvironmentError("cannot get the target ready:",
                          fmt::format("the health check of {} does not pass", member.name), 0,
@@ -141,9 +142,9 @@ void ServiceStart::look_at_health(Member& member) {
                                      last_line_of(result.output)));
 }
 
-void ServiceStart::refuse_vain_waiting(const Member& member) const {
+void ServiceStart::reject_wait_without_health_check(const Member& member) const {
   for (const Member& other : members_) {
-    for (const ServiceNeed& need : other.service->needs) {
+    for (const ServiceDependency& need : other.service->needs) {
       if (need.service != member.service->name || need.state != ServiceState::healthy) continue;
       throw other.service->place.error(
           fmt::format("{} waits for {} to be healthy, which has no health check", other.name,
@@ -153,7 +154,7 @@ void ServiceStart::refuse_vain_waiting(const Member& member) const {
   }
 }
 
-bool ServiceStart::is_at(const Member& member, ServiceState state) const {
+bool ServiceStart::has_reached(const Member& member, ServiceState state) const {
   switch (state) {
     case ServiceState::started:
       return member.is_started;
@@ -165,8 +166,8 @@ bool ServiceStart::is_at(const Member& member, ServiceState state) const {
   return true;
 }
 
-std::string ServiceStart::needs_of(const Member& member) const {
-  for (const ServiceNeed& need : member.service->needs) {
+std::string ServiceStart::unmet_dependencies(const Member& member) const {
+  for (const ServiceDependency& need : member.service->needs) {
     for (const Member& other : members_) {
       if (other.service->name != need.service) continue;
       // Many applications crash if their database refuses the first connection.
@@ -175,7 +176,7 @@ std::string ServiceStart::needs_of(const Member& member) const {
                               !member.service->is_database &&
                               steady_clock::now() - other.started_at < max_wait_for_port;
       if (is_opening) return fmt::format("it waits for {} to listen", other.name);
-      if (is_at(other, need.state)) continue;
+      if (has_reached(other, need.state)) continue;
       const char* const what = need.state == ServiceState::healthy     ? " to be healthy"
                                : need.state == ServiceState::completed ? " to finish"
                                                                        : "";
@@ -191,16 +192,16 @@ std::vector<Connectivity::Broken> ServiceStart::missing() const {
   for (const Member& member : members_) {
     std::string why;
     if (!member.is_started) {
-      why = needs_of(member);
+      why = unmet_dependencies(member);
       if (why.empty()) why = "it has not started";
     } else if (member.is_done) {
       continue;
     } else if (member.own != nullptr) {
-      why = "the job has not finished; " + last_words_of(member);
+      why = "the job has not finished; " + last_output_of(member);
     } else if (!member.is_healthy && member.check.command.empty()) {
       why = "it keeps exiting";
     } else if (!member.is_healthy) {
-      why = "its health check has not passed: " + last_line_of(member.check_said);
+      why = "its health check has not passed: " + last_line_of(member.check_output);
     }
     if (!why.empty()) all.push_back({"the compose file", member.name, why});
   }

@@ -55,18 +55,18 @@ class ServiceStart {
     bool is_done = false;  // a job that did its work
     std::chrono::steady_clock::time_point started_at = {};
     HealthCheck check = {};  // without a command: it is healthy once it runs
-    std::string check_said = {};
-    std::future<CommandResult> look = {};  // the health check in progress
+    std::string check_output = {};
+    std::future<CommandResult> pending_check = {};  // the health check in progress
   };
-  void look_at(Member& member);
+  void poll_member(Member& member);
   bool is_awaited_healthy(const Member& member) const;
-  static std::string last_words_of(const Member& job);
-  void look_at_health(Member& member);
+  static std::string last_output_of(const Member& job);
+  void poll_health(Member& member);
   // Throws UsageError if a service waits for the health of `member`, which has no health check.
-  void refuse_vain_waiting(const Member& member) const;
+  void reject_wait_without_health_check(const Member& member) const;
   // Describes the member's unmet dependencies; empty if there are none.
-  std::string needs_of(const Member& member) const;
-  bool is_at(const Member& member, ServiceState state) const;
+  std::string unmet_dependencies(const Member& member) const;
+  bool has_reached(const Member& member, ServiceState state) const;
 
   std::vector<Member> members_;
   bool is_complete_ = false;

@@ -18,7 +18,7 @@
 
 namespace faultrig::live {
 
-ChildResult run_to_end(const std::vector<std::string>& command, ChildOutput capture) {
+ChildResult run_child_process(const std::vector<std::string>& command, ChildOutput capture) {
   namespace asio = boost::asio;
   namespace process = boost::process::v2;
   const std::string program = find_program(command.front());

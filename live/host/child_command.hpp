@@ -21,6 +21,6 @@ struct ChildResult {
 
 // Runs a command and waits for its exit. A program without a slash is looked up in PATH. Throws
 // EnvironmentError if it cannot be started.
-ChildResult run_to_end(const std::vector<std::string>& command, ChildOutput capture);
+ChildResult run_child_process(const std::vector<std::string>& command, ChildOutput capture);
 
 }  // namespace faultrig::live

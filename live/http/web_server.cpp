@@ -72,7 +72,7 @@ std::string_view reason_of(int status) {
   }
 }
 
-std::string text_of_answer(const WebAnswer& answer, bool has_body) {
+std::string text_of_answer(const WebResponse& answer, bool has_body) {
   std::string text = fmt::format(
       "HTTP/1.1 {} {}\r\nConnection: close\r\nContent-Type: {}\r\nContent-Length: {}\r\n"
       "Content-Security-Policy: {}; frame-ancestors 'none'; base-uri 'none'\r\n"
@@ -84,8 +84,8 @@ std::string text_of_answer(const WebAnswer& answer, bool has_body) {
   return has_body ? text + answer.body : text;
 }
 
-WebAnswer refusal(int status, std::string words) {
-  WebAnswer answer;
+WebResponse refusal(int status, std::string words) {
+  WebResponse answer;
   answer.status = status;
   answer.body = std::move(words) + "\n";
   answer.type = "text/plain; charset=utf-8";
@@ -146,7 +146,7 @@ class WebExchange : public std::enable_shared_from_this<WebExchange> {
     write(text_of_answer(answer_to(*question), question->method != "HEAD"));
   }
 
-  WebAnswer answer_to(const HttpRequestHead& question) const {
+  WebResponse answer_to(const HttpRequestHead& question) const {
     const bool is_ours = question.host == fmt::format("127.0.0.1:{}", port_) ||
                          question.host == fmt::format("localhost:{}", port_);
     if (!is_ours)

@@ -22,7 +22,7 @@ struct UrlTarget {
 };
 UrlTarget read_url_target(std::string_view target);
 
-struct WebAnswer {
+struct WebResponse {
   int status = 200;  // 200, 204, 303, 404 ...
   std::string body = {};
   std::string type = "text/html; charset=utf-8";
@@ -33,7 +33,7 @@ struct WebAnswer {
 
 class WebServer {
  public:
-  using Answerer = std::function<WebAnswer(const UrlTarget&)>;
+  using Answerer = std::function<WebResponse(const UrlTarget&)>;
 
   // Listens at once; port 0 takes any that is free. Throws EnvironmentError.
   WebServer(std::uint16_t port, Answerer answer);

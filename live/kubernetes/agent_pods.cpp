@@ -118,7 +118,8 @@ AgentPods::~AgentPods() {
   }
 }
 
-PodFacts AgentPods::on(const std::string& host, const std::function<bool()>& is_cancelled) {
+PodFacts AgentPods::pod_on_host(const std::string& host,
+                                const std::function<bool()>& is_cancelled) {
   std::unique_lock map_lock(mutex_);
   Host& known = hosts_[host];
   map_lock.unlock();

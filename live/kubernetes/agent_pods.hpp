@@ -38,8 +38,9 @@ class AgentPods {
 
   // Returns the agent pod on that Kubernetes node, and starts one if none is running there.
   // Thread-safe. Throws EnvironmentError.
-  PodFacts on(const std::string& host, const std::function<bool()>& is_cancelled = nullptr);
-  // Makes calls of `on` give up.
+  PodFacts pod_on_host(const std::string& host,
+                       const std::function<bool()>& is_cancelled = nullptr);
+  // Makes calls of `pod_on_host` give up.
   void abandon() { is_abandoned_ = true; }
   const AgentPodPlan& plan() const { return plan_; }
 

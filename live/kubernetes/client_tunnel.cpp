@@ -35,7 +35,7 @@ ClientTunnel::ClientTunnel(const Kubectl& kubectl, const PodFacts& agent_pod)
   AgentReader reader(false);
   const auto deadline = std::chrono::steady_clock::now() + tunnel_timeout;
   while (!reader.read_greeting()) {
-    if (std::chrono::steady_clock::now() > deadline) throw stream_.loss();
+    if (std::chrono::steady_clock::now() > deadline) throw stream_.disconnect_error();
     reader.append(stream_.read(std::chrono::seconds(1)));
   }
   thread_ = std::thread([this, reader]() mutable {
@@ -46,7 +46,7 @@ ClientTunnel::ClientTunnel(const Kubectl& kubectl, const PodFacts& agent_pod)
     try {
       relay_packets(*this, reader, stream_.output(), stream_.input(),
                     [this] { return !is_ending_; });
-      if (!is_ending_) throw stream_.loss();
+      if (!is_ending_) throw stream_.disconnect_error();
     } catch (const EnvironmentError&) {
       const std::lock_guard lock(mutex_);
       failure_ = std::current_exception();

@@ -217,9 +217,9 @@ KubectlStream::KubectlStream(const Kubectl& kubectl, const std::vector<std::stri
 void KubectlStream::write(std::string_view bytes, std::chrono::milliseconds timeout) {
   while (!bytes.empty()) {
     pollfd room{input_.get(), POLLOUT, 0};
-    if (::poll(&room, 1, static_cast<int>(timeout.count())) == 0) throw loss();
+    if (::poll(&room, 1, static_cast<int>(timeout.count())) == 0) throw disconnect_error();
     const ssize_t size = ::write(input_.get(), bytes.data(), bytes.size());
-    if (size < 0 && errno != EAGAIN && errno != EINTR) throw loss();
+    if (size < 0 && errno != EAGAIN && errno != EINTR) throw disconnect_error();
     if (size > 0) bytes.remove_prefix(static_cast<std::size_t>(size));
   }
 }
@@ -229,11 +229,11 @@ std::string KubectlStream::read(std::chrono::milliseconds timeout) {
   if (::poll(&source, 1, static_cast<int>(timeout.count())) <= 0) return "";
   std::array<char, 65536> chunk{};
   const ssize_t size = ::read(output_.get(), chunk.data(), chunk.size());
-  if (size <= 0) throw loss();
+  if (size <= 0) throw disconnect_error();
   return {chunk.data(), static_cast<std::size_t>(size)};
 }
 
-EnvironmentError KubectlStream::loss() {
+EnvironmentError KubectlStream::disconnect_error() {
   const bool has_ended = process_->wait(std::chrono::milliseconds(500)).has_value();
   std::string why = essence_of(process_->errors());
   if (why.empty()) why = has_ended ? "kubectl has exited" : "it stopped responding";

@@ -89,11 +89,11 @@ class KubectlStream {
   KubectlStream(const Kubectl& kubectl, const std::vector<std::string>& arguments,
                 std::string what);
 
-  // Both throw `loss()` if the command has ended. SIGPIPE must be blocked for `write`. `read`
-  // returns nothing if no byte arrives in time.
+  // Both throw `disconnect_error()` if the command has ended. SIGPIPE must be blocked for `write`.
+  // `read` returns nothing if no byte arrives in time.
   void write(std::string_view bytes, std::chrono::milliseconds timeout);
   std::string read(std::chrono::milliseconds timeout);
-  EnvironmentError loss();
+  EnvironmentError disconnect_error();
   int input() const { return input_.get(); }
   int output() const { return output_.get(); }
 

@@ -50,7 +50,7 @@ std::string last_election_of(const PodFacts& pod, const KubernetesOptions& optio
       KubectlCall(options.kubectl, {"logs", container, "--tail=10000", pod.name}).finish().output);
   std::string last;
   for (std::string line; std::getline(lines, line);) {
-    if (expression.is_in(line)) last = line + "\n";
+    if (expression.matches_line(line)) last = line + "\n";
   }
   return last;
 }
@@ -203,7 +203,7 @@ KubernetesCluster::~KubernetesCluster() {
   agent_pods_.abandon();
   locked([&] { is_ending_ = true; });
   if (thread_.joinable()) thread_.join();
-  for (const auto& node : nodes_) node->begin_end();
+  for (const auto& node : nodes_) node->begin_shutdown();
 }
 
 void KubernetesCluster::connect() {
@@ -212,9 +212,9 @@ void KubernetesCluster::connect() {
                   "faults themselves",
                   agent_pods_.plan().run, options_.kubectl.name_space, options_.kubectl.context));
   // If the cluster refuses agent pods, one message says so and the others are never tried.
-  const PodFacts gateway = agent_pods_.on(survey_.pods.front().host, parts_.is_cancelled);
+  const PodFacts gateway = agent_pods_.pod_on_host(survey_.pods.front().host, parts_.is_cancelled);
   for (const PodFacts& pod : survey_.pods) {
-    if (pod.host != gateway.host) agent_pods_.on(pod.host, parts_.is_cancelled);
+    if (pod.host != gateway.host) agent_pods_.pod_on_host(pod.host, parts_.is_cancelled);
   }
   for (const PodFacts& pod : survey_.pods) {
     names_.push_back(node_name(parts_.plan, static_cast<int>(names_.size())));
@@ -255,7 +255,7 @@ void KubernetesCluster::follow_pods() {
       tunnel_->check();
       for (const PodEvent& event : events) take(event);
       tend_nodes();
-      actions_.tend();
+      actions_.advance();
       tended_.notify_all();
     }
   } catch (const std::exception&) {
@@ -296,7 +296,7 @@ void KubernetesCluster::tend_nodes() {
   std::set<Ipv4> reachable;
   for (const auto& node : nodes_) {
     const bool is_new = node->settled_address() == 0;
-    node->tend(view_of(*node), is_new ? commands_of(*node) : std::vector<std::string>{});
+    node->reconcile(view_of(*node), is_new ? commands_of(*node) : std::vector<std::string>{});
     if (node->settled_address() != 0) reachable.insert(node->settled_address());
   }
   tunnel_->allow(std::move(reachable));
@@ -463,7 +463,7 @@ ReadyBackend read_kubernetes(const RunPlan& plan) {
   }
   backend.make = [options](const ClusterParts& parts) -> std::unique_ptr<LiveCluster> {
     if (options.is_dry_run) throw UsageError("only `faultrig run` supports kubernetes.dry_run");
-    expect_rights(check_rights(options), options.kubectl);
+    require_kubernetes_permissions(check_kubernetes_permissions(options), options.kubectl);
     // An earlier attempt may have replaced the pods.
     auto cluster =
         std::make_unique<KubernetesCluster>(options, survey_for(options, parts.plan, true), parts);

@@ -45,7 +45,7 @@ void PodActions::cancel(int id) {
   finish(false, "cancelled");
 }
 
-void PodActions::tend() {
+void PodActions::advance() {
   if (id_ == 0) return;
   if (victim_.uid.empty()) return request_deletion();
   if (call_) {

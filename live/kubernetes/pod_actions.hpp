@@ -33,7 +33,7 @@ class PodActions {
   void cancel(int id);
   // Advances the running action. Call it often, each time after the agents have learned which nodes
   // are away.
-  void tend();
+  void advance();
 
  private:
   void request_deletion();

@@ -28,7 +28,7 @@ class PodAgentStream final : public AgentStream {
     const std::string logs =
         fmt::format("{}/{}_{}_{}", agent_pod_logs, plan.kubectl.name_space, pod_.name, pod_.uid);
     stream_.emplace(plan.kubectl,
-                    agent_invocation(agent_pods_.on(pod_.host),
+                    agent_invocation(agent_pods_.pod_on_host(pod_.host),
                                      {"pod", pod_.uid, logs, "faultrig_" + plan.run}),
                     "the agent of pod " + pod_.name);
   }
@@ -56,7 +56,7 @@ PodNode::PodNode(NodeName name, const PodFacts& pod, AgentPods& agent_pods,
   start_agent();
 }
 
-void PodNode::begin_end() {
+void PodNode::begin_shutdown() {
   if (agent_) agent_->begin_end();
 }
 
@@ -102,7 +102,7 @@ bool PodNode::has_greeted() {
   }
 }
 
-void PodNode::tend(PodView view, const std::vector<std::string>& commands) {
+void PodNode::reconcile(PodView view, const std::vector<std::string>& commands) {
   const auto now = steady_clock::now();
   exits_.observe(pod_, false, now);
   if (!agent_ && !pod_.is_terminating && !pod_.address.empty() && !pod_.uses_host_network) {

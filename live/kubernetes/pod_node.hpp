@@ -26,7 +26,7 @@ class PodNode {
  public:
   // Starts the agent without waiting for it. `agent_pods` must outlive this.
   PodNode(NodeName name, const PodFacts& pod, AgentPods& agent_pods, std::filesystem::path log);
-  void begin_end();  // starts the agent's shutdown without waiting
+  void begin_shutdown();  // starts the agent's shutdown without waiting
 
   const NodeName& name() const { return name_; }
   const PodFacts& pod() const { return pod_; }
@@ -42,7 +42,7 @@ class PodNode {
   void update(const PodEvent& event);
   // Starts an agent for a new pod, and sends the agent `view` if that has changed. Call it often.
   // The caller fills in the view's links, and this function the rest.
-  void tend(PodView view, const std::vector<std::string>& commands);
+  void reconcile(PodView view, const std::vector<std::string>& commands);
 
   void start() { exits_.release(std::chrono::steady_clock::now()); }
   int kill();

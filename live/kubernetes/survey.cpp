@@ -157,14 +157,14 @@ std::string opt_in_command(const KubernetesOptions& options) {
                      opt_in_label);
 }
 
-std::vector<KubernetesRight> check_rights(const KubernetesOptions& options) {
-  std::vector<KubernetesRight> rights = {{"get", "pods"},    {"list", "pods"},
-                                         {"watch", "pods"},  {"create", "pods"},
-                                         {"delete", "pods"}, {"create", "pods/exec"}};
+std::vector<KubernetesPermission> check_kubernetes_permissions(const KubernetesOptions& options) {
+  std::vector<KubernetesPermission> rights = {{"get", "pods"},    {"list", "pods"},
+                                              {"watch", "pods"},  {"create", "pods"},
+                                              {"delete", "pods"}, {"create", "pods/exec"}};
   if (options.may_evict) rights.push_back({"create", "pods/eviction"});
   if (!options.statefulset.empty()) rights.push_back({"list", "statefulsets.apps"});
   std::vector<KubectlCall> calls;
-  for (const KubernetesRight& right : rights) {
+  for (const KubernetesPermission& right : rights) {
     const std::size_t slash = right.resource.find('/');
     std::vector<std::string> question = {"auth", "can-i", right.verb,
                                          right.resource.substr(0, slash)};
@@ -183,9 +183,10 @@ std::vector<KubernetesRight> check_rights(const KubernetesOptions& options) {
   return rights;
 }
 
-void expect_rights(const std::vector<KubernetesRight>& rights, const Kubectl& kubectl) {
+void require_kubernetes_permissions(const std::vector<KubernetesPermission>& rights,
+                                    const Kubectl& kubectl) {
   std::vector<std::string> missing;
-  for (const KubernetesRight& right : rights) {
+  for (const KubernetesPermission& right : rights) {
     if (!right.is_granted) missing.push_back(right.verb + " " + right.resource);
   }
   if (missing.empty()) return;
@@ -212,13 +213,13 @@ void print_dry_run(const KubernetesOptions& options, const PodSurvey& survey,
       "\nIt would create one privileged pod like this on each Kubernetes node involved ({}), and "
       "delete it afterward:\n{}\n\nIt needs these rights in the namespace:\n",
       fmt::join(hosts, ", "), definition);
-  const std::vector<KubernetesRight> rights = check_rights(options);
-  for (const KubernetesRight& right : rights) {
+  const std::vector<KubernetesPermission> rights = check_kubernetes_permissions(options);
+  for (const KubernetesPermission& right : rights) {
     fmt::print("  {:<7}{:<19}{}\n", right.verb, right.resource,
                right.is_granted ? "granted" : "MISSING");
   }
   std::fflush(stdout);
-  expect_rights(rights, kubectl);
+  require_kubernetes_permissions(rights, kubectl);
   const KubectlResult trial =
       KubectlCall(kubectl, {"create", "--dry-run=server", "--validate=false", "--filename=-"},
                   definition)

@@ -34,14 +34,15 @@ const ContainerFacts& main_container(const PodFacts& pod, const KubernetesOption
 // The command that adds the opt-in label to the StatefulSet.
 std::string opt_in_command(const KubernetesOptions& options);
 
-struct KubernetesRight {
+struct KubernetesPermission {
   std::string verb, resource;  // "create", "pods/exec"
   bool is_granted = false;
 };
 // Asks the API server about each right that the run needs. Throws EnvironmentError.
-std::vector<KubernetesRight> check_rights(const KubernetesOptions& options);
+std::vector<KubernetesPermission> check_kubernetes_permissions(const KubernetesOptions& options);
 // Throws EnvironmentError that names the missing ones.
-void expect_rights(const std::vector<KubernetesRight>& rights, const Kubectl& kubectl);
+void require_kubernetes_permissions(const std::vector<KubernetesPermission>& rights,
+                                    const Kubectl& kubectl);
 
 // Prints, for `faultrig run --dry-run`, what a run would touch and create and the rights that it
 // needs. The API server checks the agent pod against its admission rules without storing it. After

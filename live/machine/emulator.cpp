@@ -81,7 +81,7 @@ constexpr std::chrono::milliseconds timeout = std::chrono::minutes(1);
 }  // namespace
 
 std::string emulator_version() {
-  static const std::string said = said_by({emulator_program, "--version"});
+  static const std::string said = command_stdout({emulator_program, "--version"});
   return said.substr(0, said.find('\n'));
 }
 
@@ -139,8 +139,9 @@ Emulator::Emulator(EmulatorStart start, int memory_mb, const fs::path& folder, c
     }
     // The file of the memory is the memory; only the rest is in the state.
     const Value::List wanted = {capability("x-ignore-shared"), capability("events")};
-    monitor_->ask("migrate-set-capabilities", Value(Value::Map{{"capabilities", Value(wanted)}}));
-    if (start != EmulatorStart::power_on) go_on();
+    monitor_->execute("migrate-set-capabilities",
+                      Value(Value::Map{{"capabilities", Value(wanted)}}));
+    if (start != EmulatorStart::power_on) resume();
   } catch (const EnvironmentError& error) {
     end();
     throw EnvironmentError(error.action, error.object, error.error,
@@ -151,7 +152,7 @@ Emulator::Emulator(EmulatorStart start, int memory_mb, const fs::path& folder, c
 Emulator::~Emulator() { end(); }
 
 void Emulator::end() {
-  if (has_ended(std::chrono::milliseconds(0))) return;
+  if (wait_until_exited(std::chrono::milliseconds(0))) return;
   ::kill(process_, SIGKILL);
   wait_for_child(process_);
   process_ = -1;
@@ -163,10 +164,10 @@ void Emulator::migrate(const char* command, const Descriptor& state, const char*
   const std::string version = emulator_version();
   const bool takes_file =
       std::atoi(&version[std::min(version.find_first_of("123456789"), version.size())]) >= 9;
-  if (!takes_file) monitor_->give(state_name, state);
+  if (!takes_file) monitor_->pass_descriptor(state_name, state);
   const std::string uri =
       takes_file ? fmt::format("file:{}", files::state) : fmt::format("fd:{}", state_name);
-  monitor_->ask(command, Value(Value::Map{{"uri", Value(uri)}}));
+  monitor_->execute(command, Value(Value::Map{{"uri", Value(uri)}}));
   while (true) {
     const Value event = monitor_->await("MIGRATION", std::chrono::minutes(1));
     const Value* const data = event.is_map() ? event.find("data") : nullptr;
@@ -176,13 +177,13 @@ void Emulator::migrate(const char* command, const Descriptor& state, const char*
   }
 }
 
-void Emulator::go_on() {
+void Emulator::resume() {
   const Descriptor state(::open((folder_ / files::state).c_str(), O_RDONLY | O_CLOEXEC));
   migrate("migrate-incoming", state, "restore the VM");
-  monitor_->ask("cont");
+  monitor_->execute("cont");
 }
 
-bool Emulator::has_stopped(std::chrono::milliseconds longest) {
+bool Emulator::wait_until_paused(std::chrono::milliseconds longest) {
   return !monitor_->await("STOP", longest).is_nil();
 }
 
@@ -192,11 +193,11 @@ void Emulator::save() {
   fs::remove(place);
   const Descriptor state(::open(place.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0644));
   migrate("migrate", state, "snapshot the VM");
-  monitor_->ask("quit");
-  if (!has_ended(std::chrono::minutes(1))) throw EnvironmentError("cannot end", "QEMU", 0);
+  monitor_->execute("quit");
+  if (!wait_until_exited(std::chrono::minutes(1))) throw EnvironmentError("cannot end", "QEMU", 0);
 }
 
-bool Emulator::has_ended(std::chrono::milliseconds longest) {
+bool Emulator::wait_until_exited(std::chrono::milliseconds longest) {
   if (process_ < 0) return true;
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, process_, 0)));
   pollfd wanted{process.get(), POLLIN, 0};
@@ -210,7 +211,7 @@ Qmp::Qmp(Descriptor socket) : socket_(std::move(socket)) {
   if (read(timeout).is_nil()) {
     throw EnvironmentError("cannot start", "QEMU", 0, "see its output above");
   }
-  ask("qmp_capabilities");
+  execute("qmp_capabilities");
 }
 
 Value Qmp::read(std::chrono::milliseconds longest) {
@@ -253,17 +254,17 @@ void Qmp::send(const std::string& command, const Value& arguments, int file) {
   }
 }
 
-Value Qmp::ask(const std::string& command, const Value& arguments) {
+Value Qmp::execute(const std::string& command, const Value& arguments) {
   send(command, arguments, -1);
-  return answer_to(command);
+  return await_response(command);
 }
 
-void Qmp::give(const std::string& name, const Descriptor& file) {
+void Qmp::pass_descriptor(const std::string& name, const Descriptor& file) {
   send("getfd", Value(Value::Map{{"fdname", Value(name)}}), file.get());
-  answer_to("getfd");
+  await_response("getfd");
 }
 
-Value Qmp::answer_to(const std::string& command) {
+Value Qmp::await_response(const std::string& command) {
   while (true) {
     Value answer = read(timeout);
     if (answer.is_nil()) throw EnvironmentError("no response from", "QEMU to " + command, 0);

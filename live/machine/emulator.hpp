@@ -33,16 +33,16 @@ class Qmp {
 
   // Runs a command and returns its result. Throws EnvironmentError if QEMU rejects it, has exited,
   // or does not respond for a minute.
-  Value ask(const std::string& command, const Value& arguments = Value(Value::Map{}));
+  Value execute(const std::string& command, const Value& arguments = Value(Value::Map{}));
   // Passes an open file to QEMU, so that later commands can refer to it by `name`.
-  void give(const std::string& name, const Descriptor& file);
+  void pass_descriptor(const std::string& name, const Descriptor& file);
   // Waits for an event and returns what QEMU reports about it. Returns nil if `longest` passes
   // first or QEMU exits.
   Value await(const std::string& event, std::chrono::milliseconds longest);
 
  private:
   void send(const std::string& command, const Value& arguments, int file);
-  Value answer_to(const std::string& command);
+  Value await_response(const std::string& command);
   // Returns the next message, or nil on timeout or if QEMU has exited.
   Value read(std::chrono::milliseconds longest);
 
@@ -87,15 +87,15 @@ class Emulator {
   Emulator& operator=(const Emulator&) = delete;
 
   // Waits until the VM pauses itself for a snapshot. Returns false if it has not within `longest`.
-  bool has_stopped(std::chrono::milliseconds longest);
+  bool wait_until_paused(std::chrono::milliseconds longest);
   // Writes the paused VM's `state` file and quits QEMU.
   void save();
   // Waits until QEMU exits. Returns false if it has not within `longest`.
-  bool has_ended(std::chrono::milliseconds longest);
+  bool wait_until_exited(std::chrono::milliseconds longest);
 
  private:
   void end();
-  void go_on();  // resumes from the saved state
+  void resume();  // resumes from the saved state
   // Loads or saves `state`. `what` names the step in an error message.
   void migrate(const char* command, const Descriptor& state, const char* what);
 

@@ -50,15 +50,15 @@ bool is_documentation(std::string_view path) {
   });
 }
 
-std::string said_by(const std::vector<std::string>& command) {
-  return run_to_end(command, ChildOutput::output).output;
+std::string command_stdout(const std::vector<std::string>& command) {
+  return run_child_process(command, ChildOutput::output).output;
 }
 
 HostFiles::HostFiles() {
   std::string all;
   try {
-    all =
-        said_by({"dpkg-query", "-W", "-f", "${Package}|${Provides}|${Pre-Depends}, ${Depends}\n"});
+    all = command_stdout(
+        {"dpkg-query", "-W", "-f", "${Package}|${Provides}|${Pre-Depends}, ${Depends}\n"});
   } catch (const EnvironmentError& error) {
     throw EnvironmentError(
         "cannot ask", "dpkg-query which files a program needs", error.error,
@@ -80,29 +80,29 @@ HostFiles::HostFiles() {
   }
 }
 
-void HostFiles::need_package(const std::string& name) {
+void HostFiles::add_package(const std::string& name) {
   const auto provider = providers_.find(name);
   const bool is_virtual = !dependencies_.contains(name) && provider != providers_.end();
   const std::string& package = is_virtual ? provider->second : name;
   const auto needs = dependencies_.find(package);
   if (needs == dependencies_.end() || installers.contains(package)) return;
   if (!packages_.insert(package).second) return;
-  for (const std::string& need : needs->second) need_package(need);
+  for (const std::string& need : needs->second) add_package(need);
 }
 
-void HostFiles::need_packages(const std::vector<std::string>& names) {
+void HostFiles::add_packages(const std::vector<std::string>& names) {
   const std::set<std::string> before = packages_;
-  for (const std::string& name : names) need_package(name);
+  for (const std::string& name : names) add_package(name);
   std::vector<std::string> command = {"dpkg-query", "-L"};
   std::ranges::set_difference(packages_, before, std::back_inserter(command));
   if (command.size() == 2) return;
-  const std::string said = said_by(command);
+  const std::string said = command_stdout(command);
   for (const std::string_view line : strings::words(said, "\n")) {
     if (line.starts_with('/') && !is_documentation(line)) files_.emplace(line);
   }
 }
 
-void HostFiles::need_programs(const std::vector<fs::path>& files) {
+void HostFiles::add_program_dependencies(const std::vector<fs::path>& files) {
   std::vector<std::string> owned;
   std::vector<fs::path> others, interpreters;
   for (const fs::path& file : files) {
@@ -110,9 +110,9 @@ void HostFiles::need_programs(const std::vector<fs::path>& files) {
     const std::string real = fs::canonical(file, error).string();
     if (error) continue;
     // Packages know the folders of / by their old places.
-    std::string owner = said_by({"dpkg-query", "-S", real});
+    std::string owner = command_stdout({"dpkg-query", "-S", real});
     if (owner.empty() && real.starts_with("/usr/")) {
-      owner = said_by({"dpkg-query", "-S", real.substr(4)});
+      owner = command_stdout({"dpkg-query", "-S", real.substr(4)});
     }
     if (!owner.empty()) {
       owned.push_back(package_name(owner));
@@ -126,20 +126,20 @@ void HostFiles::need_programs(const std::vector<fs::path>& files) {
     const fs::path interpreter = interpreter_of(real);
     if (!interpreter.empty()) interpreters.push_back(interpreter);
   }
-  need_packages(owned);
-  need_libraries(others);
+  add_packages(owned);
+  add_libraries_of(others);
   if (interpreters.empty()) return;
   files_.insert(interpreters.begin(), interpreters.end());
-  need_programs(interpreters);
+  add_program_dependencies(interpreters);
 }
 
-void HostFiles::need_loaded_libraries(const std::vector<fs::path>& libraries) {
+void HostFiles::add_loaded_libraries(const std::vector<fs::path>& libraries) {
   files_.insert(libraries.begin(), libraries.end());
   libraries_.insert(libraries.begin(), libraries.end());
-  need_libraries(libraries);
+  add_libraries_of(libraries);
 }
 
-void HostFiles::need_libraries(const std::vector<fs::path>& files, const fs::path& root) {
+void HostFiles::add_libraries_of(const std::vector<fs::path>& files, const fs::path& root) {
   if (files.empty()) return;
   std::set<std::string> folders;
   for (const fs::path& file : files) {
@@ -150,7 +150,7 @@ void HostFiles::need_libraries(const std::vector<fs::path>& files, const fs::pat
   std::vector<std::string> command = {
       "env", fmt::format("LD_LIBRARY_PATH={}", fmt::join(folders, ":")), "ldd"};
   command.insert(command.end(), files.begin(), files.end());
-  const std::string said = said_by(command);
+  const std::string said = command_stdout(command);
   for (const std::string_view line : strings::words(said, "\n")) {
     // Beside a tab: "libz.so.1 => /lib/x86_64-linux-gnu/libz.so.1 (0x...)",
     // "/lib64/ld-linux-x86-64.so.2 (0x...)"

@@ -18,7 +18,7 @@ namespace faultrig::live {
 
 // Runs a command and returns its standard output, ignoring its exit code. The program is looked up
 // in PATH. Throws EnvironmentError if it is missing.
-std::string said_by(const std::vector<std::string>& command);
+std::string command_stdout(const std::vector<std::string>& command);
 
 // Returns whether a package's file is only documentation, and so not needed at run time.
 bool is_documentation(std::string_view path);
@@ -29,15 +29,15 @@ class HostFiles {
   HostFiles();
 
   // Adds these packages and their dependencies. Packages that are not installed are skipped.
-  void need_packages(const std::vector<std::string>& names);
+  void add_packages(const std::vector<std::string>& names);
   // Adds what these programs need in order to run.
-  void need_programs(const std::vector<std::filesystem::path>& files);
+  void add_program_dependencies(const std::vector<std::filesystem::path>& files);
   // Adds only the shared libraries that these programs need. The programs are below `root`, and
   // bring some libraries of their own.
-  void need_libraries(const std::vector<std::filesystem::path>& files,
-                      const std::filesystem::path& root = "");
+  void add_libraries_of(const std::vector<std::filesystem::path>& files,
+                        const std::filesystem::path& root = "");
   // Adds these shared libraries and those that they need.
-  void need_loaded_libraries(const std::vector<std::filesystem::path>& libraries);
+  void add_loaded_libraries(const std::vector<std::filesystem::path>& libraries);
 
   // Returns the absolute paths of everything added so far, including links and folders.
   const std::set<std::filesystem::path>& files() const { return files_; }
@@ -45,7 +45,7 @@ class HostFiles {
   const std::set<std::filesystem::path>& libraries() const { return libraries_; }
 
  private:
-  void need_package(const std::string& name);
+  void add_package(const std::string& name);
 
   std::map<std::string, std::vector<std::string>> dependencies_;  // by installed package
   std::map<std::string, std::string> providers_;                  // by virtual package

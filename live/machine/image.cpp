@@ -67,7 +67,7 @@ class ImageFiles {
   }
   void add_tree(const std::string& path, const fs::path& source, bool keeps_time) {
     add_folder(path);
-    for (const fs::path& file : files_below(source)) {
+    for (const fs::path& file : files_for_image(source)) {
       add_as(path + "/" + file.lexically_relative(source).string(), file, keeps_time);
     }
   }
@@ -92,10 +92,10 @@ class ImageFiles {
   }
 
   // The image of these files, written unless none of them has changed since the last time.
-  MachineImage remembered(const fs::path& cache) const;
+  VmImage remembered(const fs::path& cache) const;
 
  private:
-  MachineImage write(const fs::path& cache) const;
+  VmImage write(const fs::path& cache) const;
 
   struct Item {
     ArchiveEntry entry;
@@ -112,11 +112,11 @@ class ImageFiles {
 };
 
 // Beside its place first, so that half an image never has a name.
-MachineImage ImageFiles::write(const fs::path& cache) const {
+VmImage ImageFiles::write(const fs::path& cache) const {
   const WorkFolder work(cache);
   const fs::path beside = work.path() / "image";
   Sha256 sum;
-  MachineImage image;
+  VmImage image;
   const ArchiveWriter::Sink file = file_sink(beside);
   ArchiveWriter archive([&](std::string_view bytes) {
     sum.add(bytes);
@@ -138,7 +138,7 @@ MachineImage ImageFiles::write(const fs::path& cache) const {
   return image;
 }
 
-MachineImage ImageFiles::remembered(const fs::path& cache) const {
+VmImage ImageFiles::remembered(const fs::path& cache) const {
   Sha256 listing;
   for (const auto& [path, item] : items_) {
     struct stat status {};  // of a text: none
@@ -149,7 +149,7 @@ MachineImage ImageFiles::remembered(const fs::path& cache) const {
   }
   const fs::path note = cache / (listing.digest().substr(0, 16) + ".packed");
   std::error_code none;
-  MachineImage image;
+  VmImage image;
   image.digest = fs::read_symlink(note, none);  // a link is there as a whole or not at all
   image.file = image_file(cache, image.digest);
   if (!none && is_intact(image.file, image.digest)) {
@@ -159,7 +159,7 @@ MachineImage ImageFiles::remembered(const fs::path& cache) const {
     fs::remove(note, none);
     fs::create_symlink(image.digest, note, none);
   }
-  keep_last_used(image.file, image.file.extension(), max_images);
+  evict_least_recently_used(image.file, image.file.extension(), max_images);
   for (const auto& entry : fs::directory_iterator(cache)) {
     if (entry.path().extension() != note.extension()) continue;
     if (!fs::exists(image_file(cache, fs::read_symlink(entry, none)))) fs::remove(entry, none);
@@ -167,13 +167,13 @@ MachineImage ImageFiles::remembered(const fs::path& cache) const {
   return image;
 }
 
-void add_faultrig(const ImageParts& parts, HostFiles& host, ImageFiles& files) {
+void add_faultrig(const VmImageContents& parts, HostFiles& host, ImageFiles& files) {
   const std::string folder = guest_programs;
   for (const std::string& name : own_programs) {
     const fs::path program = parts.programs / name;
     if (!fs::exists(program)) continue;  // that of disks is not built everywhere
     files.add_as(fs::path(folder) / name, fs::canonical(program), false);
-    host.need_libraries({program});
+    host.add_libraries_of({program});
   }
   if (fs::exists(parts.programs / "faultrig.bin")) {  // see cli/launcher.cpp
     for (const char* name : {"faultrig.bin", "faultrig_disk.bin", "ld-linux.so"}) {
@@ -181,7 +181,7 @@ void add_faultrig(const ImageParts& parts, HostFiles& host, ImageFiles& files) {
     }
     files.add_tree(folder + "/lib", parts.programs / "lib", false);
   } else {
-    host.need_loaded_libraries(load_lazy_libraries());
+    host.add_loaded_libraries(load_lazy_libraries());
   }
   for (const std::string& name : reference_node_names(parts.programs)) {
     files.add_link(fmt::format("{}/{}", folder, name), "faultrig_nodes");
@@ -213,10 +213,10 @@ void add_packages(const fs::path& packages, HostFiles& host, ImageFiles& files) 
     files.add_as(fs::path(place) / below, entry.path(), true);
     if (is_program(entry.path())) programs.push_back(entry.path());
   }
-  host.need_libraries(programs, packages);
+  host.add_libraries_of(programs, packages);
 }
 
-void add_machine(const ImageParts& parts, ImageFiles& files) {
+void add_machine(const VmImageContents& parts, ImageFiles& files) {
   int number = 100;
   for (KernelModule& module : modules_in_order(parts.kernel, needed_modules)) {
     files.add_text(fmt::format("{}/{}-{}", guest_modules, number++, module.name),
@@ -239,7 +239,7 @@ void add_machine(const ImageParts& parts, ImageFiles& files) {
 
 }  // namespace
 
-std::vector<fs::path> files_below(const fs::path& folder) {
+std::vector<fs::path> files_for_image(const fs::path& folder) {
   std::vector<fs::path> files;
   for (fs::recursive_directory_iterator entry(folder,
                                               fs::directory_options::skip_permission_denied);
@@ -275,12 +275,12 @@ bool is_intact(const fs::path& file, const std::string& digest) {
   return false;
 }
 
-MachineImage make_image(const ImageParts& parts, const fs::path& cache) {
+VmImage make_image(const VmImageContents& parts, const fs::path& cache) {
   HostFiles host;
   ImageFiles files;
-  host.need_packages(everyday_packages);
+  host.add_packages(everyday_packages);
   add_faultrig(parts, host, files);
-  host.need_programs(parts.files);
+  host.add_program_dependencies(parts.files);
   for (const fs::path& file : parts.files) files.add_from_host(file);
   if (!parts.packages.empty()) add_packages(parts.packages, host, files);
   for (const fs::path& folder : parts.folders) files.add_tree(folder, folder, true);

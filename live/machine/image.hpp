@@ -19,8 +19,8 @@
 namespace faultrig::live {
 
 // What goes into an image.
-struct ImageParts {
-  MachineKernel kernel;
+struct VmImageContents {
+  GuestKernel kernel;
   std::filesystem::path programs;  // the folder of faultrig's own programs
   std::filesystem::path targets;   // manifests and plans
   std::filesystem::path packages;  // the target's unpacked packages; may be empty
@@ -29,7 +29,7 @@ struct ImageParts {
   std::vector<std::filesystem::path> folders;
 };
 
-struct MachineImage {
+struct VmImage {
   std::filesystem::path file;
   std::string digest;  // SHA-256
   std::uint64_t bytes = 0;
@@ -37,7 +37,7 @@ struct MachineImage {
 
 // Lists the files of a folder that go into an image: all except run folders, .git and __pycache__.
 // These change while the programs stay the same, and each new image costs a boot.
-std::vector<std::filesystem::path> files_below(const std::filesystem::path& folder);
+std::vector<std::filesystem::path> files_for_image(const std::filesystem::path& folder);
 
 // Returns the path in the cache for the image with this digest, which need not exist.
 std::filesystem::path image_file(const std::filesystem::path& cache, const std::string& digest);
@@ -51,6 +51,6 @@ bool is_intact(const std::filesystem::path& file, const std::string& digest);
 
 // Builds the image below `cache`, unless an intact copy is there. Throws EnvironmentError if the
 // disk is full or a part is missing.
-MachineImage make_image(const ImageParts& parts, const std::filesystem::path& cache);
+VmImage make_image(const VmImageContents& parts, const std::filesystem::path& cache);
 
 }  // namespace faultrig::live

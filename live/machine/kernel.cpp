@@ -17,12 +17,12 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view prefix = "linux-image-";
 
-MachineKernel kernel_in(const fs::path& folder) {
+GuestKernel kernel_in(const fs::path& folder) {
   for (const char* modules : {"lib/modules", "usr/lib/modules"}) {
     std::error_code error;
     for (const auto& version : fs::directory_iterator(folder / modules, error)) {
       const std::string name = version.path().filename();
-      MachineKernel kernel{folder.filename(), folder / "boot" / ("vmlinuz-" + name), version};
+      GuestKernel kernel{folder.filename(), folder / "boot" / ("vmlinuz-" + name), version};
       if (fs::exists(kernel.image)) return kernel;
     }
   }
@@ -55,13 +55,13 @@ std::vector<std::string> needs_of(const std::string& bytes) {
 
 }  // namespace
 
-MachineKernel find_kernel(const fs::path& packages, const std::string& name) {
-  MachineKernel best;
+GuestKernel find_kernel(const fs::path& packages, const std::string& name) {
+  GuestKernel best;
   std::error_code error;
   for (const auto& entry : fs::directory_iterator(packages, error)) {
     const std::string folder = entry.path().filename();
     if (!folder.starts_with(prefix) || (!name.empty() && folder != name)) continue;
-    MachineKernel kernel = kernel_in(entry.path());
+    GuestKernel kernel = kernel_in(entry.path());
     // "6.1.0-9" comes before "6.1.0-52".
     const bool is_newer = kernel.package.size() != best.package.size()
                               ? kernel.package.size() > best.package.size()
@@ -71,7 +71,7 @@ MachineKernel find_kernel(const fs::path& packages, const std::string& name) {
   return best;
 }
 
-std::vector<KernelModule> modules_in_order(const MachineKernel& kernel,
+std::vector<KernelModule> modules_in_order(const GuestKernel& kernel,
                                            const std::vector<std::string>& names) {
   std::map<std::string, fs::path> files;
   for (const auto& entry : fs::recursive_directory_iterator(kernel.modules)) {

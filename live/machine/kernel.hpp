@@ -8,7 +8,7 @@
 
 namespace faultrig::live {
 
-struct MachineKernel {
+struct GuestKernel {
   std::string package;            // "linux-image-6.1.0-59-cloud-amd64"
   std::filesystem::path image;    // boot/vmlinuz-...
   std::filesystem::path modules;  // [usr/]lib/modules/VERSION
@@ -16,7 +16,7 @@ struct MachineKernel {
 
 // Returns the kernel `name` below `packages`, or by default the one whose name shows it to be the
 // newest. The result's `package` is empty if there is none.
-MachineKernel find_kernel(const std::filesystem::path& packages, const std::string& name = "");
+GuestKernel find_kernel(const std::filesystem::path& packages, const std::string& name = "");
 
 struct KernelModule {
   std::string name;   // "tun.ko"
@@ -25,7 +25,7 @@ struct KernelModule {
 
 // The named modules, each after those that it needs. Those built into the kernel are left out.
 // Throws EnvironmentError for one that the kernel does not have.
-std::vector<KernelModule> modules_in_order(const MachineKernel& kernel,
+std::vector<KernelModule> modules_in_order(const GuestKernel& kernel,
                                            const std::vector<std::string>& names);
 
 }  // namespace faultrig::live

@@ -41,13 +41,13 @@ Value map_of(const std::map<std::string, std::string>& texts) {
   return Value(std::move(fields));
 }
 
-Value moment_value(MachineMoment moment) {
+Value moment_value(SnapshotTime moment) {
   return Value(fmt::format("{:0{}}", moment.count(), moment_digits));
 }
 
 Value seed_value(std::uint64_t seed) { return Value(sha256(std::to_string(seed))); }
 
-void lay_out(const MachineParts& parts, const fs::path& folder) {
+void lay_out(const VmConfig& parts, const fs::path& folder) {
   fs::create_symlink(parts.kernel.image, folder / files::kernel);
   fs::create_symlink(fs::absolute(parts.image.file), folder / files::image);
 }
@@ -134,10 +134,10 @@ std::string console_of(const fs::path& folder) {
 void await_stop(Emulator& emulator, const fs::path& folder, const RequestLog& course,
                 const std::function<std::string()>& should_stop) {
   const auto deadline = std::chrono::steady_clock::now() + boot_timeout;
-  while (!emulator.has_stopped(vm_poll_interval)) {
+  while (!emulator.wait_until_paused(vm_poll_interval)) {
     const std::string why = should_stop ? should_stop() : "";
     if (!why.empty()) throw EnvironmentError("cannot snapshot the VM:", why, 0);
-    const bool has_ended = emulator.has_ended(std::chrono::milliseconds(0));
+    const bool has_ended = emulator.wait_until_exited(std::chrono::milliseconds(0));
     if (!has_ended && std::chrono::steady_clock::now() < deadline) continue;
     if (course.empty()) {
       throw EnvironmentError("the VM does not boot; its console shows", console_of(folder), 0);
@@ -150,7 +150,7 @@ void await_stop(Emulator& emulator, const fs::path& folder, const RequestLog& co
 }
 
 // From the kept machine `before`, by the last of `course`; it boots where that is empty.
-void make_machine(const MachineParts& parts, const RequestLog& course, const fs::path& before,
+void make_machine(const VmConfig& parts, const RequestLog& course, const fs::path& before,
                   const fs::path& place, const std::function<std::string()>& should_stop) {
   WorkFolder work(place.parent_path());
   lay_out(parts, work.path());
@@ -187,7 +187,7 @@ std::string snapshot_listing(const fs::path& folder) {
 
 }  // namespace
 
-std::map<std::string, std::string> ingredients(const MachineParts& parts) {
+std::map<std::string, std::string> vm_input_digests(const VmConfig& parts) {
   return {{"emulator", emulator_version()},
           {"emulator_command",
            fmt::format(
@@ -197,7 +197,7 @@ std::map<std::string, std::string> ingredients(const MachineParts& parts) {
           {"kernel_digest", digest_of_kernel(parts.kernel.image)}};
 }
 
-std::string text_of(const MachineRequest& request) {
+std::string text_of(const VmRequest& request) {
   const Value::List command(request.command.begin(), request.command.end());
   return to_json(
       Value(Value::Map{{"command", Value(command)},
@@ -210,14 +210,14 @@ std::string text_of(const MachineRequest& request) {
                        {"seed", seed_value(request.seed)}}));
 }
 
-std::string text_of(const MachineBranch& future) {
+std::string text_of(const VmBranchRequest& future) {
   return to_json(Value(Value::Map{{"moment", moment_value(future.moment)},
                                   {"plan", Value(future.plan)},
                                   {"repeat_with", Value(future.repeat_with)},
                                   {"seed", seed_value(future.seed)}}));
 }
 
-RequestLog request_log_until(RequestLog course, MachineMoment moment) {
+RequestLog request_log_until(RequestLog course, SnapshotTime moment) {
   // Its digits are changed in place, so that nothing else of a text is, whoever wrote it.
   constexpr std::string_view before = "\"moment\":\"";
   const std::string digits = moment_value(moment).as_string();
@@ -232,34 +232,34 @@ RequestLog request_log_until(RequestLog course, MachineMoment moment) {
   return course;
 }
 
-fs::path kept_machine(const MachineParts& parts, const RequestLog& course,
-                      const std::function<std::string()>& should_stop) {
+fs::path ensure_snapshot(const VmConfig& parts, const RequestLog& course,
+                         const std::function<std::string()>& should_stop) {
   const bool boots = course.empty();
   std::string key;
-  for (const auto& [name, text] : ingredients(parts)) {
+  for (const auto& [name, text] : vm_input_digests(parts)) {
     key += fmt::format("{}={}\n", name, text);
   }
   for (const std::string& text : course) key += sha256(text) + "\n";
-  const fs::path home = boots ? parts.cache : kept_machine(parts, {}, should_stop);
+  const fs::path home = boots ? parts.cache : ensure_snapshot(parts, {}, should_stop);
   remove_abandoned_work(home);
   const std::string& ending = boots ? booted_ending : kept_ending;
   fs::path place = home / (sha256(key).substr(0, 16) + ending);
   if (!is_sealed_snapshot(place)) {
     const fs::path before =
-        boots ? "" : kept_machine(parts, {course.begin(), course.end() - 1}, should_stop);
+        boots ? "" : ensure_snapshot(parts, {course.begin(), course.end() - 1}, should_stop);
     const Descriptor turn = turn_to_make(boots ? parts.image.file : before, should_stop);
     if (!is_sealed_snapshot(place)) make_machine(parts, course, before, place, should_stop);
   }
-  keep_last_used(place, ending, boots ? max_booted : max_kept);
+  evict_least_recently_used(place, ending, boots ? max_booted : max_kept);
   return place;
 }
 
-MachineEnd run_machine(const MachineParts& parts, const RequestLog& course, const fs::path& folder,
-                       const MachineWatch& watch) {
-  MachineEnd end;
+VmExit run_vm(const VmConfig& parts, const RequestLog& course, const fs::path& folder,
+              const VmCallbacks& watch) {
+  VmExit end;
   fs::path before;
   try {
-    before = kept_machine(parts, {course.begin(), course.end() - 1}, watch.should_stop);
+    before = ensure_snapshot(parts, {course.begin(), course.end() - 1}, watch.should_stop);
   } catch (const EnvironmentError&) {
     end.why = watch.should_stop ? watch.should_stop() : "";
     if (end.why.empty()) throw;
@@ -276,7 +276,7 @@ MachineEnd run_machine(const MachineParts& parts, const RequestLog& course, cons
     Words errors(work.path() / files::errors, watch.errors);
     bool has_ended = false;
     while (!has_ended && end.why.empty()) {
-      has_ended = emulator.has_ended(vm_poll_interval);
+      has_ended = emulator.wait_until_exited(vm_poll_interval);
       errors.look();
       output.look();
       if (!has_ended && watch.should_stop) end.why = watch.should_stop();

@@ -63,7 +63,7 @@ std::string way_to_memory(int memory_mb, int machines, std::int64_t available) {
   if (smaller < declared::vm_backend().at("memory_mb").min)
     return "stop other programs, or give the container more memory";
   return fmt::format("stop other programs, or give the VM less memory with --set vm.memory_mb={}",
-                     std::min<std::int64_t>(smaller, default_machine_mb));
+                     std::min<std::int64_t>(smaller, default_vm_memory_mb));
 }
 
 // What it says of itself from its number on: "7.2.22 (Debian ...)".
@@ -96,9 +96,9 @@ std::string emulator_missing() {
 
 }  // namespace
 
-MachineOptions machine_options(const RunPlan& plan) {
+VmOptions machine_options(const RunPlan& plan) {
   const DeclaredOptions given(backend_options(plan, "machine"), declared::vm_backend());
-  MachineOptions options;
+  VmOptions options;
   if (given.has("memory_mb")) options.memory_mb = given.small_integer("memory_mb");
   options.budget = std::chrono::seconds(given.integer("budget_s"));
   options.preempts = given.boolean("preempt");
@@ -137,7 +137,7 @@ std::vector<Probe> probe_machine_backend(const fs::path& programs) {
   return {probe};
 }
 
-std::string doubt_about_emulator() {
+std::string untested_emulator_warning() {
   const std::string version = version_of_emulator();
   for (const std::string_view tested : tested_versions) {
     if (version.starts_with(tested)) return "";
@@ -148,7 +148,7 @@ std::string doubt_about_emulator() {
       version.substr(0, version.find(' ')));
 }
 
-void expect_room_for_machine(int memory_mb, int machines, const fs::path& cache) {
+void require_vm_resources(int memory_mb, int machines, const fs::path& cache) {
   const std::string missing = emulator_missing();
   if (!missing.empty()) throw EnvironmentError("cannot start a VM:", missing, 0, remedy);
   const std::int64_t needed = machines * (memory_mb + emulator_mb);
@@ -175,7 +175,7 @@ void expect_room_for_machine(int memory_mb, int machines, const fs::path& cache)
       "remove that folder, which is recreated when needed, or choose another with XDG_CACHE_HOME");
 }
 
-unsigned machines_at_once(int memory_mb) {
+unsigned max_parallel_vms(int memory_mb) {
   const std::int64_t cores = std::max(1u, std::thread::hardware_concurrency());
   const std::int64_t fit = available_memory_mb() / (memory_mb + emulator_mb);
   return static_cast<unsigned>(std::clamp<std::int64_t>(fit, 1, cores));

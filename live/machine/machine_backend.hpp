@@ -15,10 +15,10 @@
 namespace faultrig::live {
 
 // The memory of a VM with a small image.
-inline constexpr int default_machine_mb = 1024;
+inline constexpr int default_vm_memory_mb = 1024;
 
 // The plan's table [machine].
-struct MachineOptions {
+struct VmOptions {
   int memory_mb = 0;  // if 0, it is derived from the size of the image
   // The real time after which a run is aborted. If 0, it is derived from the length of the run.
   std::chrono::seconds budget{};
@@ -31,7 +31,7 @@ struct MachineOptions {
 };
 
 // Throws UsageError.
-MachineOptions machine_options(const RunPlan& plan);
+VmOptions machine_options(const RunPlan& plan);
 
 // Returns why this backend does not support the capability, or an empty string if it does.
 std::string machine_cannot(Capability capability);
@@ -41,13 +41,13 @@ std::vector<Probe> probe_machine_backend(const std::filesystem::path& programs);
 
 // Throws EnvironmentError with a remedy if that many VMs could not start: QEMU is missing or
 // unsuitable, or there is too little memory or too little disk space below `cache`.
-void expect_room_for_machine(int memory_mb, int machines, const std::filesystem::path& cache);
+void require_vm_resources(int memory_mb, int machines, const std::filesystem::path& cache);
 
 // Returns a warning if the installed QEMU may work but is untested, and otherwise an empty string.
-std::string doubt_about_emulator();
+std::string untested_emulator_warning();
 
 // Returns how many VMs to run in parallel: one per core, as far as memory allows.
-unsigned machines_at_once(int memory_mb);
+unsigned max_parallel_vms(int memory_mb);
 
 // Returns the command that reproduces this run from the host, or nothing if this process is not in
 // a VM.

@@ -81,7 +81,7 @@ class PieceWriter {
   fs::path file_;
   std::ofstream output_;
   const char* memory_;
-  ChangedPiece piece_;
+  MemoryDeltaHeader piece_;
 };
 
 }  // namespace

@@ -1,7 +1,7 @@
 // Delta files, which hold the parts of a VM's memory that have changed since its previous snapshot.
 //
-// A file is a sequence of `ChangedPiece` headers, each followed by its bytes unless they are all
-// zero. The files never leave the host that wrote them. The reader is in this header and never
+// A file is a sequence of `MemoryDeltaHeader` headers, each followed by its bytes unless they are
+// all zero. The files never leave the host that wrote them. The reader is in this header and never
 // throws, since gate.cpp runs it inside QEMU.
 //
 // Cost: writing compares all of the memory, a tenth of a second for 1 GB; reading touches what has
@@ -25,7 +25,7 @@ namespace faultrig::live {
 // The prefix of the delta files beside a memory file. They are numbered from 1, oldest first.
 inline constexpr const char* changes_name = "changes.";
 
-struct ChangedPiece {
+struct MemoryDeltaHeader {
   std::uint64_t at = 0;  // bytes from the beginning of the memory
   std::uint32_t size = 0;
   std::uint32_t is_zero = 0;
@@ -35,7 +35,7 @@ struct ChangedPiece {
 // or was made for a larger memory.
 inline bool apply_changes(std::span<const char> changes, std::span<char> memory) {
   while (!changes.empty()) {
-    ChangedPiece piece;
+    MemoryDeltaHeader piece;
     if (changes.size() < sizeof piece) return false;
     std::memcpy(&piece, changes.data(), sizeof piece);
     changes = changes.subspan(sizeof piece);

@@ -97,7 +97,7 @@ void copy_with_holes(const fs::path& from, const fs::path& to) {
   }
 }
 
-void keep_last_used(const fs::path& path, const std::string& ending, std::size_t count) {
+void evict_least_recently_used(const fs::path& path, const std::string& ending, std::size_t count) {
   std::error_code ignored;  // others may tidy up at the same time
   fs::last_write_time(path, fs::file_time_type::clock::now(), ignored);
   std::vector<std::pair<fs::file_time_type, fs::path>> all;

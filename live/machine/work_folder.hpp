@@ -35,7 +35,7 @@ void copy_with_holes(const std::filesystem::path& from, const std::filesystem::p
 
 // Marks `path` as just used. Among the entries of its folder with the extension `ending`, removes
 // all but the `count` most recently used.
-void keep_last_used(const std::filesystem::path& path, const std::string& ending,
-                    std::size_t count);
+void evict_least_recently_used(const std::filesystem::path& path, const std::string& ending,
+                               std::size_t count);
 
 }  // namespace faultrig::live

@@ -226,7 +226,7 @@ class Life {
 
   void set_up() {
     if (life_.setup.empty()) return;
-    say(begins_setup);
+    say(setup_begin_line);
     children_.push_back(start("setup", life_.setup, directory(), true));
     const auto deadline = steady_clock::now() + life_.setup_within;
     while (!exit_code_ && steady_clock::now() < deadline) turn(deadline);
@@ -242,7 +242,7 @@ class Life {
     }
     exit_code_.reset();
     children_.clear();
-    say(ends_setup);
+    say(setup_end_line);
   }
 
   // What happens until then, or the first thing that does.

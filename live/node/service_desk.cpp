@@ -42,7 +42,7 @@ constexpr std::size_t longest_request = std::size_t{64} << 20;
 // What was heard of the nodes, by whoever asks.
 class Reports {
  public:
-  void take(const std::string& node, StateOfNode state) {
+  void take(const std::string& node, NodeHostReport state) {
     const std::lock_guard lock(mutex_);
     const std::int64_t life = state.life;
     lives_[node][life] = std::move(state);
@@ -90,8 +90,8 @@ class Reports {
  private:
   std::mutex mutex_;
   std::condition_variable has_heard_;
-  std::map<std::string, std::map<std::int64_t, StateOfNode>> lives_;  // by node
-  std::map<std::string, std::uint64_t> heard_;                        // reports of each
+  std::map<std::string, std::map<std::int64_t, NodeHostReport>> lives_;  // by node
+  std::map<std::string, std::uint64_t> heard_;                           // reports of each
 };
 
 // The connection with one node, made again whenever it breaks. Handlers of an earlier one find
@@ -187,7 +187,7 @@ class DeskLine : public std::enable_shared_from_this<DeskLine> {
   void take(std::string_view line) {
     try {
       const Message message = message_from_line(line);
-      if (auto state = state_in(message)) {
+      if (auto state = parse_host_report(message)) {
         reports_.take(node_, *std::move(state));
       } else if (is_maelstrom_service(message.dest)) {
         send(services_.answer(message));
@@ -242,7 +242,7 @@ void note_idle_links(RunRecord& record) {
 
 }  // namespace
 
-class ServiceDesk::Implementation {
+class MaelstromServiceHost::Implementation {
  public:
   Implementation(ClientNetwork& network, std::uint64_t seed)
       : network_(network), services_(Random(seed).fork("services")) {}
@@ -295,20 +295,20 @@ class ServiceDesk::Implementation {
   std::thread thread_;
 };
 
-ServiceDesk::ServiceDesk(ClientNetwork& network, std::uint64_t seed)
+MaelstromServiceHost::MaelstromServiceHost(ClientNetwork& network, std::uint64_t seed)
     : implementation_(std::make_unique<Implementation>(network, seed)) {}
 
-ServiceDesk::~ServiceDesk() = default;
+MaelstromServiceHost::~MaelstromServiceHost() = default;
 
-RunHooks ServiceDesk::attach(RunParts& parts) {
+RunHooks MaelstromServiceHost::attach(RunParts& parts) {
   implementation_->open(parts.cluster.nodes());
   return {.on_progress = true};
 }
 
-void ServiceDesk::on_progress(const RunProgress& progress) {
+void MaelstromServiceHost::on_progress(const RunProgress& progress) {
   if (progress.phase == RunPhase::stopping) implementation_->ask_all();
 }
 
-void ServiceDesk::note_in(RunRecord& record) { implementation_->note_in(record); }
+void MaelstromServiceHost::note_in(RunRecord& record) { implementation_->note_in(record); }
 
 }  // namespace faultrig::live

@@ -14,13 +14,13 @@
 
 namespace faultrig::live {
 
-class ServiceDesk final : public RunObserver {
+class MaelstromServiceHost final : public RunObserver {
  public:
   // `network` must outlive this. The seed determines what weakly consistent services return.
-  ServiceDesk(ClientNetwork& network, std::uint64_t seed);
-  ~ServiceDesk() override;
-  ServiceDesk(const ServiceDesk&) = delete;
-  ServiceDesk& operator=(const ServiceDesk&) = delete;
+  MaelstromServiceHost(ClientNetwork& network, std::uint64_t seed);
+  ~MaelstromServiceHost() override;
+  MaelstromServiceHost(const MaelstromServiceHost&) = delete;
+  MaelstromServiceHost& operator=(const MaelstromServiceHost&) = delete;
 
   // Attach it last, because it blocks briefly before the nodes are stopped.
   RunHooks attach(RunParts& parts) override;

@@ -65,7 +65,7 @@ std::chrono::nanoseconds CpuWaits::longest(bool sees_only_run) {
   return sees_only_run && cpu.used * 2 >= cpu.elapsed ? std::chrono::nanoseconds() : cpu.max_wait;
 }
 
-ProcessorTime processor_time_below() {
+ProcessorTime descendant_cpu_time() {
   std::map<pid_t, ProcessStat> workers = process_stats_in("/proc");
   const pid_t self = ::getpid();
   const auto is_below = [&](pid_t process) {

@@ -46,6 +46,6 @@ struct ProcessorTime {
 // Returns the totals so far. They can decrease, since the times of processes that the kernel reaps
 // with their PID namespace are lost.
 // Cost: reads a file for every process of the host, and one for every thread of a descendant.
-ProcessorTime processor_time_below();
+ProcessorTime descendant_cpu_time();
 
 }  // namespace faultrig::live

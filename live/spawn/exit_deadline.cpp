@@ -30,7 +30,7 @@ void enforce_exit(const std::stop_token& done, const std::function<std::string()
   if (ends_within(time_to_end)) return;
   fmt::print(stderr, "faultrig: {}\n", why_stop());
   adopt_orphans();
-  end_all_children();
+  kill_all_children();
   ::_exit(exit_code);
 }
 

@@ -89,7 +89,7 @@ Descriptor hold_process(pid_t process, const std::string& whose) {
 
 void adopt_orphans() { ::prctl(PR_SET_CHILD_SUBREAPER, 1); }
 
-void end_all_children() {
+void kill_all_children() {
   for (int round = 0; round < max_rounds; ++round) {
     const std::vector<pid_t> children = own_children();
     if (children.empty()) return;

@@ -43,6 +43,6 @@ Descriptor hold_process(pid_t process, const std::string& whose);
 void adopt_orphans();
 // Kills and reaps all children of this process, and their children as it adopts them. Call it only
 // when no child is needed any more. Cost: scans /proc.
-void end_all_children();
+void kill_all_children();
 
 }  // namespace faultrig::live

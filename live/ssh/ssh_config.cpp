@@ -64,14 +64,14 @@ void take(SshHost& host, std::string_view setting, const std::string& value) {
 
 }  // namespace
 
-std::string question_for(const SshHost& host) {
+std::string ssh_config_command(const SshHost& host) {
   std::string command = "ssh -G" + file_option(host);
   if (!host.user.empty()) command += " -l " + shell_word(host.user);
   if (host.has_own_port) command += fmt::format(" -p {}", host.port);
   return command + " " + shell_word(host.address);
 }
 
-SshHost with_answer(SshHost host, std::string_view answer) {
+SshHost apply_ssh_config_output(SshHost host, std::string_view answer) {
   while (!answer.empty()) {
     const std::string_view line = answer.substr(0, answer.find('\n'));
     answer.remove_prefix(std::min(line.size() + 1, answer.size()));
@@ -84,9 +84,9 @@ SshHost with_answer(SshHost host, std::string_view answer) {
 
 SshHost with_ssh_config(SshHost host) {
   if (!host.ssh_config) return host;
-  const auto [code, output] =
-      run_to_end({"/bin/sh", "-c", question_for(host)}, ChildOutput::output_and_errors);
-  if (code == 0) return with_answer(std::move(host), output);
+  const auto [code, output] = run_child_process({"/bin/sh", "-c", ssh_config_command(host)},
+                                                ChildOutput::output_and_errors);
+  if (code == 0) return apply_ssh_config_output(std::move(host), output);
   constexpr int no_such_program = 127;
   throw EnvironmentError("cannot read the ssh configuration",
                          fmt::format("for host {}: {}", host.address,

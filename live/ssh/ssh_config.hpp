@@ -15,8 +15,8 @@ namespace faultrig::live {
 SshHost with_ssh_config(SshHost host);
 
 // Returns the `ssh -G` command line for the host.
-std::string question_for(const SshHost& host);
+std::string ssh_config_command(const SshHost& host);
 // Fills in the host's open settings from the output of `ssh -G`, which has one setting per line.
-SshHost with_answer(SshHost host, std::string_view answer);
+SshHost apply_ssh_config_output(SshHost host, std::string_view answer);
 
 }  // namespace faultrig::live

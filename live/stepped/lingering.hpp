@@ -2,21 +2,21 @@
 //
 // A simulated node lives for only a few real milliseconds, so a thread that sleeps between its
 // rounds may never wake up. The program then fails the same way every time, because that work is
-// never done. So while a `Lingering` exists, the first multithreaded program that its thread starts
-// is left alone for a second after `init`. This does not affect a program that only responds to its
-// inputs.
+// never done. So while a `RealTimeProbe` exists, the first multithreaded program that its thread
+// starts is left alone for a second after `init`. This does not affect a program that only responds
+// to its inputs.
 #pragma once
 
 #include <sys/types.h>
 
 namespace faultrig::live {
 
-class Lingering {
+class RealTimeProbe {
  public:
-  Lingering();
-  ~Lingering();
-  Lingering(const Lingering&) = delete;
-  Lingering& operator=(const Lingering&) = delete;
+  RealTimeProbe();
+  ~RealTimeProbe();
+  RealTimeProbe(const RealTimeProbe&) = delete;
+  RealTimeProbe& operator=(const RealTimeProbe&) = delete;
 
   // Call this after a program's `init`. It pauses if the conditions above hold.
   static void after_init(pid_t program);

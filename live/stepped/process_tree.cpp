@@ -15,8 +15,8 @@ std::vector<pid_t> threads_of(pid_t process) {
   return process_ids_in("/proc/" + std::to_string(process) + "/task");
 }
 
-std::map<pid_t, ProcessStat> processes_from(const std::vector<pid_t>& roots) {
-  if (auto found = processes_by_children(roots)) return *std::move(found);
+std::map<pid_t, ProcessStat> process_tree_of(const std::vector<pid_t>& roots) {
+  if (auto found = process_tree_from_child_lists(roots)) return *std::move(found);
   const std::map<pid_t, ProcessStat> all = process_stats_in("/proc");
   const auto is_root = [&](pid_t process) { return std::ranges::count(roots, process) != 0; };
   std::map<pid_t, ProcessStat> found;
@@ -31,7 +31,8 @@ std::map<pid_t, ProcessStat> processes_from(const std::vector<pid_t>& roots) {
   return found;
 }
 
-std::optional<std::map<pid_t, ProcessStat>> processes_by_children(const std::vector<pid_t>& roots) {
+std::optional<std::map<pid_t, ProcessStat>> process_tree_from_child_lists(
+    const std::vector<pid_t>& roots) {
   static const bool are_listed = ::access("/proc/thread-self/children", R_OK) == 0;
   if (!are_listed) return std::nullopt;
   std::map<pid_t, ProcessStat> found;

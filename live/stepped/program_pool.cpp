@@ -16,38 +16,38 @@ ProgramPool::~ProgramPool() {
   if (starter_.joinable()) starter_.join();
 }
 
-std::unique_ptr<ProgramProcess> ProgramPool::take(const ProgramCommand& command,
-                                                  const ProgramEnvironment& environment) {
+std::unique_ptr<ProgramProcess> ProgramPool::acquire(const ProgramCommand& command,
+                                                     const ProgramEnvironment& environment) {
   std::unique_lock lock(mutex_);
-  auto& waiting = waiting_[{command, environment}];
+  auto& waiting = idle_[{command, environment}];
   if (!waiting.empty()) {
     std::unique_ptr<ProgramProcess> process = std::move(waiting.back());
     waiting.pop_back();
     return process;
   }
-  if (!starter_.joinable()) starter_ = std::thread([this] { start_what_is_ordered(); });
-  orders_.push_back({command, environment, {}});
-  std::future<std::unique_ptr<ProgramProcess>> made = orders_.back().made.get_future();
+  if (!starter_.joinable()) starter_ = std::thread([this] { run_start_jobs(); });
+  start_jobs_.push_back({command, environment, {}});
+  std::future<std::unique_ptr<ProgramProcess>> made = start_jobs_.back().made.get_future();
   lock.unlock();
   has_changed_.notify_one();
   return made.get();
 }
 
-void ProgramPool::give_back(const ProgramCommand& command, const ProgramEnvironment& environment,
-                            std::unique_ptr<ProgramProcess> process) {
+void ProgramPool::release(const ProgramCommand& command, const ProgramEnvironment& environment,
+                          std::unique_ptr<ProgramProcess> process) {
   const std::lock_guard lock(mutex_);
-  waiting_[{command, environment}].push_back(std::move(process));
+  idle_[{command, environment}].push_back(std::move(process));
 }
 
-void ProgramPool::start_what_is_ordered() {
+void ProgramPool::run_start_jobs() {
   leave_shared_core();
   std::unique_lock lock(mutex_);
   while (true) {
-    has_changed_.wait(lock, [this] { return is_ending_ || !orders_.empty(); });
+    has_changed_.wait(lock, [this] { return is_ending_ || !start_jobs_.empty(); });
     if (is_ending_) return;
-    std::vector<Order> orders = std::exchange(orders_, {});
+    std::vector<StartJob> orders = std::exchange(start_jobs_, {});
     lock.unlock();
-    for (Order& order : orders) {
+    for (StartJob& order : orders) {
       try {
         order.made.set_value(
             std::make_unique<ProgramProcess>(order.command, home_, order.environment));

@@ -33,31 +33,31 @@ class ProgramPool {
   ProgramProcess::Home home() const { return home_; }
   // Returns an idle process with this command and environment, or starts a new one. Throws
   // EnvironmentError.
-  std::unique_ptr<ProgramProcess> take(const ProgramCommand& command,
-                                       const ProgramEnvironment& environment = {});
+  std::unique_ptr<ProgramProcess> acquire(const ProgramCommand& command,
+                                          const ProgramEnvironment& environment = {});
   // Puts a process back into the pool. It must be ready for another `init`.
-  void give_back(const ProgramCommand& command, const ProgramEnvironment& environment,
-                 std::unique_ptr<ProgramProcess> process);
+  void release(const ProgramCommand& command, const ProgramEnvironment& environment,
+               std::unique_ptr<ProgramProcess> process);
 
   Timeouts& timeouts() { return timeouts_; }
 
  private:
-  struct Order {
+  struct StartJob {
     ProgramCommand command;
     ProgramEnvironment environment;
     std::promise<std::unique_ptr<ProgramProcess>> made;
   };
-  void start_what_is_ordered();
+  void run_start_jobs();
 
   ProgramProcess::Home home_;
   Timeouts timeouts_;
   std::mutex mutex_;
   std::condition_variable has_changed_;
-  std::vector<Order> orders_;
+  std::vector<StartJob> start_jobs_;
   bool is_ending_ = false;
   std::map<std::pair<ProgramCommand, ProgramEnvironment>,
            std::vector<std::unique_ptr<ProgramProcess>>>
-      waiting_;
+      idle_;
   std::thread starter_;
 };
 

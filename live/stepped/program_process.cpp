@@ -160,7 +160,7 @@ void never_wait(const Descriptor& descriptor) {
 // that is being stepped is blamed, even if another one took them all.
 // Cost: reads two files for every process of the host.
 std::string used_up_processes() {
-  const std::map<pid_t, ProcessStat> below = processes_from({::getpid()});
+  const std::map<pid_t, ProcessStat> below = process_tree_of({::getpid()});
   std::map<std::size_t, std::vector<pid_t>> by_limit;  // those who confine it have another one
   for (const auto& [process, line] : below) by_limit[max_allowed(process)].push_back(process);
   if (by_limit.empty()) return "";  // there is no /proc
@@ -178,9 +178,9 @@ std::string used_up_processes() {
 
 }  // namespace
 
-void ProgramActivity::look(pid_t program, std::chrono::milliseconds since_last) {
+void ProgramActivity::sample(pid_t program, std::chrono::milliseconds since_last) {
   std::map<pid_t, long long> ticks;
-  for (const auto& [process, line] : processes_from({program})) {
+  for (const auto& [process, line] : process_tree_of({program})) {
     ticks.emplace(process, line.ticks + line.ticks_of_children);
   }
   // Less than before when processes have ended for which nobody waited.
@@ -256,16 +256,16 @@ void ProgramProcess::move_to(int core) {
   move_to_core(pid_, core);
 }
 
-void ProgramProcess::ask(std::string_view text, TimeoutLimits timeouts) {
+void ProgramProcess::send_request(std::string_view text, TimeoutLimits timeouts) {
   timeouts_ = timeouts;
-  printed_ = printed_words_ = 0;
-  next_look_ = {};
+  printed_ = printed_stderr_ = 0;
+  next_sample_ = {};
   was_interrupted_ = false;
-  if (++questions_ % questions_between_looks == 0) {
-    keep_last_words();
-    refuse_forks();
+  if (++request_count_ % questions_between_looks == 0) {
+    drain_stderr();
+    check_process_count();
   } else if (Clock::now() >= next_count_) {
-    refuse_forks();  // where many compete for the processor, questions take long
+    check_process_count();  // where many compete for the processor, questions take long
   }
   go_crash_.clear();
   while (!text.empty()) {
@@ -283,26 +283,26 @@ void ProgramProcess::ask(std::string_view text, TimeoutLimits timeouts) {
 std::string ProgramProcess::take_received() {
   std::string rest = received_.substr(read_);
   received_.clear();
-  read_ = looked_ = 0;
+  read_ = scanned_ = 0;
   return rest;
 }
 
 std::string_view ProgramProcess::read_line() {
   while (true) {
-    const std::size_t end = received_.find('\n', looked_);
+    const std::size_t end = received_.find('\n', scanned_);
     if (end != std::string::npos) {
       const std::string_view line = std::string_view(received_).substr(read_, end - read_);
-      read_ = looked_ = end + 1;
+      read_ = scanned_ = end + 1;
       return line;
     }
-    looked_ = received_.size();
+    scanned_ = received_.size();
     if (printed_ > max_printed) {
       fail({fmt::format("it printed more than {} MB {}", max_printed >> 20,
-                        looked_ - read_ > max_printed ? "without an end of line" : "at once")});
+                        scanned_ - read_ > max_printed ? "without an end of line" : "at once")});
     }
     if (read_ > 0) {
       received_.erase(0, read_);
-      looked_ -= std::exchange(read_, 0);
+      scanned_ -= std::exchange(read_, 0);
     }
     if (may_block_ && !was_interrupted_) {
       was_interrupted_ = !listen();
@@ -312,16 +312,16 @@ std::string_view ProgramProcess::read_line() {
   }
 }
 
-bool ProgramProcess::speaks_by(Clock::time_point deadline) const {
+bool ProgramProcess::wait_for_output(Clock::time_point deadline) const {
   pollfd end{output_.get(), POLLIN, 0};
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()).count();
   return has_more() || ::poll(&end, 1, left < 0 ? 0 : static_cast<int>(left)) != 0;
 }
 
-void ProgramProcess::refuse_forks() {
+void ProgramProcess::check_process_count() {
   const auto more = static_cast<std::int16_t>(threads_of_machine() - threads_before_);
   if (const Clock::time_point now = Clock::now(); now >= next_count_) {
-    refuse_to_use_up_processes();
+    check_process_limit();
     const Clock::time_point then = Clock::now();
     next_count_ = then + std::max<Clock::duration>(count_interval, (then - now) * 50);
   }
@@ -329,7 +329,7 @@ void ProgramProcess::refuse_forks() {
   fail({fmt::format("it started more than {} processes", max_processes)});
 }
 
-void ProgramProcess::refuse_to_use_up_processes() {
+void ProgramProcess::check_process_limit() {
   if (home_ != Home::simulation) return;
   if (const std::string what = used_up_processes(); !what.empty()) {
     fail({what, EndCause::endless_forks});
@@ -341,42 +341,42 @@ bool ProgramProcess::await(bool wants_to_write) {
                                  {errors_.get(), POLLIN, 0},
                                  {wants_to_write ? input_.get() : -1, POLLOUT, 0}}};
   const Clock::time_point now = Clock::now();
-  if (next_look_ == Clock::time_point{}) {
-    next_look_ = now + program_poll_interval;
+  if (next_sample_ == Clock::time_point{}) {
+    next_sample_ = now + program_poll_interval;
     waited_ = {};
     activity_ = {};
-    if (was_interrupted_) activity_.look(pid_, {});  // it has had some time
-  } else if (now >= next_look_) {
-    next_look_ = now + program_poll_interval;
-    refuse_to_wait_longer();
+    if (was_interrupted_) activity_.sample(pid_, {});  // it has had some time
+  } else if (now >= next_sample_) {
+    next_sample_ = now + program_poll_interval;
+    check_timeouts();
   }
   ::poll(ends.data(), ends.size(), static_cast<int>(program_poll_interval.count()));
   if ((ends[1].revents & (POLLIN | POLLHUP)) != 0) {
-    keep_last_words();
+    drain_stderr();
     may_block_ = false;  // it has so much to say that it waits for us
   }
-  if (printed_words_ > max_printed) {
+  if (printed_stderr_ > max_printed) {
     fail({fmt::format("it printed more than {} MB on standard error at once", max_printed >> 20)});
   }
   return ends[0].revents != 0;
 }
 
-void ProgramProcess::refuse_to_wait_longer() {
+void ProgramProcess::check_timeouts() {
   // Not what the clock says: we may have been stopped together with the program.
   waited_ += program_poll_interval;
-  refuse_forks();
-  activity_.look(pid_, program_poll_interval);
+  check_process_count();
+  activity_.sample(pid_, program_poll_interval);
   using Hang = Timeouts::Hang;
   const auto give_up = [this](Hang kind, const char* what, std::chrono::milliseconds length) {
-    refuse_to_use_up_processes();
+    check_process_limit();
     throw ProgramHangs(
-        kind, with_last_words(fmt::format("it took too long: {:.3g} s {}, and no answer",
-                                          std::chrono::duration<double>(length).count(), what)));
+        kind, with_stderr_tail(fmt::format("it took too long: {:.3g} s {}, and no answer",
+                                           std::chrono::duration<double>(length).count(), what)));
   };
-  if (activity_.slept() >= timeouts_.of_sleep) {
+  if (activity_.slept() >= timeouts_.max_sleep) {
     give_up(Hang::sleep, "of sleep", activity_.slept());
   }
-  if (activity_.computed() >= timeouts_.of_computing) {
+  if (activity_.computed() >= timeouts_.max_cpu_time) {
     give_up(Hang::computing, "of computing", activity_.computed());
   }
   if (waited_ >= longest_wait) give_up(Hang::computing, "by the clock", waited_);
@@ -394,29 +394,30 @@ bool ProgramProcess::listen() {
   return size > 0;
 }
 
-void ProgramProcess::keep_last_words() {
+void ProgramProcess::drain_stderr() {
   if (!errors_.is_open()) return;
   std::array<char, 65'536> chunk;
   const ssize_t size = ::read(errors_.get(), chunk.data(), chunk.size());
   if (size == 0) errors_.reset();
   if (size <= 0) return;
-  printed_words_ += static_cast<std::size_t>(size);
+  printed_stderr_ += static_cast<std::size_t>(size);
   const std::string_view words(chunk.data(), static_cast<std::size_t>(size));
   // Go writes a line in pieces, so the message may have begun in the previous read.
-  const std::size_t line_start = last_words_.rfind('\n') + 1;
-  last_words_ += words;
+  const std::size_t line_start = stderr_tail_.rfind('\n') + 1;
+  stderr_tail_ += words;
   if (!go_crash_.empty()) {
     if (go_crash_.size() < kept_words) go_crash_ += words;
-  } else if (const std::size_t at = find_go_crash(std::string_view(last_words_).substr(line_start));
+  } else if (const std::size_t at =
+                 find_go_crash(std::string_view(stderr_tail_).substr(line_start));
              at != std::string_view::npos) {
-    go_crash_ = last_words_.substr(line_start + at);
+    go_crash_ = stderr_tail_.substr(line_start + at);
   }
-  if (last_words_.size() > kept_words) last_words_.erase(0, last_words_.size() - kept_words);
+  if (stderr_tail_.size() > kept_words) stderr_tail_.erase(0, stderr_tail_.size() - kept_words);
 }
 
 // Ends and reaps it, whatever it still does.
 ProgramExit ProgramProcess::how_it_ended(const char* else_what) {
-  refuse_to_use_up_processes();  // it may have ended for want of them
+  check_process_limit();  // it may have ended for want of them
   // A process closes its pipes before it has exited, and on a busy host long before.
   const Clock::time_point deadline = Clock::now() + std::chrono::seconds(3);
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)));
@@ -437,9 +438,9 @@ ProgramExit ProgramProcess::how_it_ended(const char* else_what) {
   return {fmt::format("it was ended by signal {} ({})", signal, ::strsignal(signal)), cause};
 }
 
-std::string ProgramProcess::with_last_words(const std::string& what) {
-  keep_last_words();
-  std::string_view words = last_words_;
+std::string ProgramProcess::with_stderr_tail(const std::string& what) {
+  drain_stderr();
+  std::string_view words = stderr_tail_;
   while (words.ends_with('\n')) words.remove_suffix(1);
   if (words.empty()) return what;
   const std::string_view last_line = words.substr(words.rfind('\n') + 1);
@@ -450,8 +451,8 @@ std::string ProgramProcess::with_last_words(const std::string& what) {
 }
 
 void ProgramProcess::fail(const ProgramExit& end) {
-  const std::string what = with_last_words(end.how);
-  throw ProgramFailure(what, end.cause, last_words_);
+  const std::string what = with_stderr_tail(end.how);
+  throw ProgramFailure(what, end.cause, stderr_tail_);
 }
 
 }  // namespace faultrig::live

@@ -31,7 +31,7 @@ class ProgramActivity {
  public:
   // Samples `program` and its descendants. `since_last` is the time since the previous sample. It
   // may read a file for every process of the host, so call it only after waiting for a while.
-  void look(pid_t program, std::chrono::milliseconds since_last);
+  void sample(pid_t program, std::chrono::milliseconds since_last);
 
   // Returns the CPU time of all its processes since the first sample, in steps of 10 ms.
   std::chrono::milliseconds computed() const { return computed_; }
@@ -71,8 +71,8 @@ class ProgramProcess {
   enum class Home { simulation, live_node };
 
   // Starts `command`, whose program is a path or is looked up in PATH. The process dies with the
-  // calling thread. In a simulation, the caller must have a `WakeUps`. Throws EnvironmentError if
-  // it cannot be started.
+  // calling thread. In a simulation, the caller must have a `PeriodicInterrupts`. Throws
+  // EnvironmentError if it cannot be started.
   explicit ProgramProcess(const std::vector<std::string>& command, Home home = Home::simulation,
                           const ProgramEnvironment& added = {});
   ~ProgramProcess();
@@ -84,20 +84,21 @@ class ProgramProcess {
   // Sends a request. All output until the next request is its response. `timeouts` limits how long
   // the program may compute or sleep before it responds; if neither can be measured, it gets a few
   // minutes of real time. Throws ProgramFailure.
-  void ask(std::string_view text, TimeoutLimits timeouts);
+  void send_request(std::string_view text, TimeoutLimits timeouts);
   // Returns the next line of the response, without its newline. It is valid until the next call.
   // Throws ProgramFailure.
   std::string_view read_line();
   // Returns whether output has been received but not yet read.
   bool has_more() const { return read_ < received_.size(); }
   // Waits for output. Returns false if there is none by the deadline.
-  bool speaks_by(Clock::time_point deadline) const;
+  bool wait_for_output(Clock::time_point deadline) const;
   // Throws ProgramFailure if the program forks without bound: it has more processes than any
   // program needs, or, in a simulation, the nodes have exhausted their shared RLIMIT_NPROC. These
   // checks take at most 2 % of the time.
-  void refuse_forks();
+  void check_process_count();
   // Returns how the program exited. If it is still running, kills it and reports `else_what`.
-  // Throws ProgramFailure, like `refuse_forks`, if it exited because it ran out of processes.
+  // Throws ProgramFailure, like `check_process_count`, if it exited because it ran out of
+  // processes.
   ProgramExit how_it_ended(const char* else_what);
 
   pid_t pid() const { return pid_; }
@@ -107,18 +108,18 @@ class ProgramProcess {
   int output() const { return output_.get(); }
   std::string take_received();
   // Returns the last few thousand bytes of its standard error.
-  const std::string& last_words() const { return last_words_; }
+  const std::string& stderr_tail() const { return stderr_tail_; }
 
  private:
-  void refuse_to_use_up_processes();
+  void check_process_limit();
   // Waits briefly until there is output or, with `wants_to_write`, room for input. Returns true if
   // there is something to read.
   bool await(bool wants_to_write);
-  void refuse_to_wait_longer();
+  void check_timeouts();
   // Waits for something to read; false when it was interrupted.
   bool listen();
-  void keep_last_words();
-  std::string with_last_words(const std::string& what);
+  void drain_stderr();
+  std::string with_stderr_tail(const std::string& what);
   [[noreturn]] void fail(const ProgramExit& end);
 
   pid_t pid_ = -1;
@@ -128,21 +129,21 @@ class ProgramProcess {
   std::uint16_t threads_before_ = 0;  // the host's thread count, modulo 2^16
   // when to count processes
   Clock::time_point next_count_ = Clock::now() + std::chrono::seconds(1);
-  std::uint64_t questions_ = 0;
-  // a blocking read is safe, since `WakeUps` interrupts it and nothing else needs us
+  std::uint64_t request_count_ = 0;
+  // a blocking read is safe, since `PeriodicInterrupts` interrupts it and nothing else needs us
   bool may_block_ = false;
   Descriptor input_, output_, errors_;
   std::string received_;
-  std::size_t read_ = 0;    // the bytes of `received_` already returned
-  std::size_t looked_ = 0;  // the bytes of `received_` known to have no newline
-  std::string last_words_;
+  std::size_t read_ = 0;     // the bytes of `received_` already returned
+  std::size_t scanned_ = 0;  // the bytes of `received_` known to have no newline
+  std::string stderr_tail_;
   std::string go_crash_;  // the start of a Go crash report, which a long dump would push out
 
   // These are reset by each request.
   bool was_interrupted_ = false;
   TimeoutLimits timeouts_{};
-  std::size_t printed_ = 0, printed_words_ = 0;  // bytes; the latter on standard error
-  Clock::time_point next_look_{};                // the next activity sample; zero until we wait
+  std::size_t printed_ = 0, printed_stderr_ = 0;  // bytes; the latter on standard error
+  Clock::time_point next_sample_{};               // the next activity sample; zero until we wait
   std::chrono::milliseconds waited_{};
   ProgramActivity activity_;
 };

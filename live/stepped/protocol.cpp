@@ -33,7 +33,7 @@ Value init_body(const Start& start, const NodeSettings& settings) {
   Random random = start.random;
   Value::Map options(settings.options.begin(), settings.options.end());
   return Value::map({{"type", "init"},
-                     {"msg_id", init_number},
+                     {"msg_id", init_message_id},
                      {"node_id", start.self},
                      {"node_ids", texts(start.nodes)},
                      {"stepped", Value::map({{"seed", random.next() >> bits_beyond_a_double},
@@ -44,7 +44,8 @@ Value init_body(const Start& start, const NodeSettings& settings) {
 }
 
 [[noreturn]] void refuse(std::string_view line, const std::string& what) {
-  throw ProtocolBreach(fmt::format("it printed `{}`: {}", printable(std::string(line)), what));
+  throw SteppedProtocolError(
+      fmt::format("it printed `{}`: {}", printable(std::string(line)), what));
 }
 
 std::int64_t number(std::string_view line, const Value& object, const char* name,
@@ -72,11 +73,11 @@ ProgramLine message_of(std::string_view line, const Value& object, const NodeNam
   if (body.string_or("type", "") != "init_ok") {
     refuse(line, "the response to `init` must have the type init_ok");
   }
-  if (body.integer_or("in_reply_to", -1) != init_number) {
-    refuse(line, fmt::format("its in_reply_to is not the msg_id of `init`, {}", init_number));
+  if (body.integer_or("in_reply_to", -1) != init_message_id) {
+    refuse(line, fmt::format("its in_reply_to is not the msg_id of `init`, {}", init_message_id));
   }
   const Value* stepped = body.find("stepped");
-  return Introduction{stepped != nullptr && *stepped == Value(true)};
+  return InitResponse{stepped != nullptr && *stepped == Value(true)};
 }
 
 ProgramLine write_of(std::string_view line, const Value& object, const char* kind) {
@@ -110,8 +111,8 @@ std::optional<StepDone> plain_done(std::string_view line) {
 
 }  // namespace
 
-std::string to_program(std::uint64_t step, const Clocks& clocks, const Input& input,
-                       const NodeSettings& settings) {
+std::string encode_program_input(std::uint64_t step, const Clocks& clocks, const Input& input,
+                                 const NodeSettings& settings) {
   constexpr std::size_t default_length = 256;
   std::string line;
   line.reserve(default_length);
@@ -145,7 +146,7 @@ std::string to_program(std::uint64_t step, const Clocks& clocks, const Input& in
   return line;
 }
 
-ProgramLine from_program(std::string_view line, const NodeName& self) {
+ProgramLine parse_program_line(std::string_view line, const NodeName& self) {
   if (const auto done = plain_done(line)) return *done;
   Value object;
   try {

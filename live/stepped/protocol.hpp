@@ -28,29 +28,30 @@
 namespace faultrig::live {
 
 // The message id of `init`, which faultrig itself sends.
-inline constexpr std::int64_t init_number = 1;
+inline constexpr std::int64_t init_message_id = 1;
 
 // Encodes an input as a line, including the newline. Only `init` uses `settings`. The Go kit relies
 // on the order of the fields: the event, then step, now and wall.
-std::string to_program(std::uint64_t step, const Clocks& clocks, const Input& input,
-                       const NodeSettings& settings);
+std::string encode_program_input(std::uint64_t step, const Clocks& clocks, const Input& input,
+                                 const NodeSettings& settings);
 
 // Marks the end of a step's effects.
 struct StepDone {
   std::uint64_t step = 0;
 };
 // The answer to `init`.
-struct Introduction {
+struct InitResponse {
   bool is_stepped = false;
 };
-using ProgramLine = std::variant<Effect, StepDone, Introduction>;
+using ProgramLine = std::variant<Effect, StepDone, InitResponse>;
 
 // The program's output violates the protocol. what() shows it and suggests a fix.
-struct ProtocolBreach : NodeFailure {
+struct SteppedProtocolError : NodeFailure {
   using NodeFailure::NodeFailure;
 };
 
-// Parses a line, without its newline, that the node `self` has printed. Throws `ProtocolBreach`.
-ProgramLine from_program(std::string_view line, const NodeName& self);
+// Parses a line, without its newline, that the node `self` has printed. Throws
+// `SteppedProtocolError`.
+ProgramLine parse_program_line(std::string_view line, const NodeName& self);
 
 }  // namespace faultrig::live

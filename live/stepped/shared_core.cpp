@@ -77,7 +77,7 @@ SharedCore::~SharedCore() {
   if (--place.users == 0) leave_shared_core();
 }
 
-int SharedCore::now() {
+int SharedCore::current_core() {
   const Clock::time_point now = Clock::now();
   if (place.is_bound && now < place.next_choice) return place.core;
   const TimeOnCore time = time_on_core();
@@ -93,7 +93,7 @@ int SharedCore::now() {
 }
 
 void move_to_core(pid_t program, int core) {
-  for (const auto& [process, line] : processes_from({program})) {
+  for (const auto& [process, line] : process_tree_of({program})) {
     for (const pid_t thread : threads_of(process)) bind(thread, core);
   }
 }

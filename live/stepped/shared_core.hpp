@@ -21,7 +21,7 @@ class SharedCore {
 
   // Pins or moves the calling thread if needed, and returns the core on which its programs should
   // run. Call it before every request.
-  int now();
+  int current_core();
 };
 
 // Pins a program and its descendants to the core. Costs a few milliseconds.

@@ -68,24 +68,24 @@ SteppedNode::SteppedNode(ProgramPool& pool, ProgramCommand command, NodeSettings
       command_(std::move(command)),
       environment_(std::move(environment)),
       settings_(std::move(settings)),
-      process_(pool_.take(command_, environment_)) {}
+      process_(pool_.acquire(command_, environment_)) {}
 
 SteppedNode::~SteppedNode() {
   if (process_ != nullptr) {
     if (step_ == 0) {  // a simulation begins by making nodes to try their settings
       pool_.timeouts().begin_run();
-      StormWatch::begin_run();
+      MessageStormDetector::begin_run();
     }
-    if (step_ > 1) pool_.timeouts().note_good_end();
-    pool_.give_back(command_, environment_, std::move(process_));
+    if (step_ > 1) pool_.timeouts().note_clean_stop();
+    pool_.release(command_, environment_, std::move(process_));
   }
-  if (twin_ != nullptr) pool_.give_back(command_, environment_, std::move(twin_));
+  if (twin_ != nullptr) pool_.release(command_, environment_, std::move(twin_));
 }
 
 void SteppedNode::begin(const Start& start, NodeTime now) {
   self_ = start.self;
   const bool is_first = !start.nodes.empty() && start.nodes.front() == self_;
-  if (pool_.timeouts().has_ended()) {
+  if (pool_.timeouts().has_given_up()) {
     throw ProgramFailure(fmt::format("it was not asked, since {} times in a row {}",
                                      Timeouts::max_in_a_row, pool_.timeouts().last_hang()),
                          EndCause::too_slow);
@@ -94,17 +94,17 @@ void SteppedNode::begin(const Start& start, NodeTime now) {
   storms_.emplace(start.nodes, now);
   core_.emplace();
   wake_ups_.emplace();
-  if (is_first) twin_ = pool_.take(command_, environment_);
+  if (is_first) twin_ = pool_.acquire(command_, environment_);
 }
 
-void SteppedNode::ask(ProgramProcess& process, std::string_view line, const Input& input) {
-  if (core_) process.move_to(core_->now());
+void SteppedNode::send_input(ProgramProcess& process, std::string_view line, const Input& input) {
+  if (core_) process.move_to(core_->current_core());
   const Timeouts& timeouts = pool_.timeouts();
-  process.ask(line,
-              std::holds_alternative<Start>(input) ? timeouts.at_start() : timeouts.for_a_step());
+  process.send_request(
+      line, std::holds_alternative<Start>(input) ? timeouts.at_start() : timeouts.for_a_step());
 }
 
-void SteppedNode::give_up() {
+void SteppedNode::discard_processes() {
   process_.reset();
   twin_.reset();
 }
@@ -114,20 +114,22 @@ void SteppedNode::step(const Clocks& clocks, const Input& input, Effects& effect
   ++step_;
   if (const auto* start = std::get_if<Start>(&input)) begin(*start, clocks.monotonic);
   try {
-    const std::string line = to_program(step_, clocks, input, settings_);
-    ask(*process_, line, input);
-    if (twin_ != nullptr && step_ <= prompt_steps) ask(*twin_, line, input);
-    if (twin_ != nullptr && step_ > prompt_steps) owed_.push_back({line, in_words(input), {}});
+    const std::string line = encode_program_input(step_, clocks, input, settings_);
+    send_input(*process_, line, input);
+    if (twin_ != nullptr && step_ <= prompt_steps) send_input(*twin_, line, input);
+    if (twin_ != nullptr && step_ > prompt_steps)
+      twin_backlog_.push_back({line, in_words(input), {}});
     take_effects(effects);
-    if (step_ == 1) Lingering::after_init(process_->pid());
-    if (owed_.size() >= max_owed_steps || owed_bytes_ >= max_owed_bytes) let_twin_catch_up();
-    const std::string storm = storms_ ? storms_->after(clocks.monotonic, input, effects) : "";
+    if (step_ == 1) RealTimeProbe::after_init(process_->pid());
+    if (twin_backlog_.size() >= max_owed_steps || twin_backlog_bytes_ >= max_owed_bytes)
+      let_twin_catch_up();
+    const std::string storm = storms_ ? storms_->check_step(clocks.monotonic, input, effects) : "";
     if (!storm.empty()) throw ProgramFailure(storm);
   } catch (const UsageError&) {
-    give_up();
+    discard_processes();
     throw;
   } catch (const std::runtime_error& error) {
-    give_up();
+    discard_processes();
     const std::string moment = differs_when_.empty() ? in_words(input) : differs_when_;
     const std::string what = fmt::format("when {}, {}", moment, error.what());
     if (const auto* hang = dynamic_cast<const ProgramHangs*>(&error)) {
@@ -142,53 +144,56 @@ void SteppedNode::step(const Clocks& clocks, const Input& input, Effects& effect
 void SteppedNode::take_effects(Effects& effects) {
   for (std::size_t count = 0; count < max_effects; ++count) {
     const std::string_view line = process_->read_line();
-    if (!owed_.empty()) {
-      owed_.back().said.emplace_back(line);
-      owed_bytes_ += line.size();
+    if (!twin_backlog_.empty()) {
+      twin_backlog_.back().expected_output.emplace_back(line);
+      twin_backlog_bytes_ += line.size();
     } else if (twin_ != nullptr) {
       compare_with_twin(line);
     }
-    ProgramLine said = from_program(line, self_);
+    ProgramLine said = parse_program_line(line, self_);
     if (const auto* done = std::get_if<StepDone>(&said)) {
-      if (!was_introduced_) throw ProtocolBreach("it did not answer `init` with init_ok");
+      if (!has_init_response_) throw SteppedProtocolError("it did not answer `init` with init_ok");
       if (done->step == step_ && !process_->has_more()) return;
       if (done->step == step_) {
-        throw ProtocolBreach("it said more after `done`: effects come before it, from one thread");
+        throw SteppedProtocolError(
+            "it said more after `done`: effects come before it, from one thread");
       }
-      throw ProtocolBreach(
+      throw SteppedProtocolError(
           fmt::format("it said that step {} is done, and this is step {}", done->step, step_));
     }
-    if (const auto* introduction = std::get_if<Introduction>(&said)) {
+    if (const auto* introduction = std::get_if<InitResponse>(&said)) {
       if (!introduction->is_stepped) {
-        throw NotStepped(fmt::format("{} does not answer `init` with \"stepped\": true, so it "
-                                     "cannot be simulated",
-                                     command_.front()),
-                         "run it live with --backend local");
+        throw NotSimulatableError(
+            fmt::format("{} does not answer `init` with \"stepped\": true, so it "
+                        "cannot be simulated",
+                        command_.front()),
+            "run it live with --backend local");
       }
-      was_introduced_ = true;
+      has_init_response_ = true;
       continue;
     }
     std::visit(Adder{effects}, std::get<Effect>(said));
   }
-  throw ProtocolBreach(fmt::format("it had more than {} effects and was not done", max_effects));
+  throw SteppedProtocolError(
+      fmt::format("it had more than {} effects and was not done", max_effects));
 }
 
 void SteppedNode::let_twin_catch_up() {
-  for (const OwedStep& step : owed_) {
-    if (core_) twin_->move_to(core_->now());
-    twin_->ask(step.line, pool_.timeouts().for_a_step());
+  for (const PendingTwinStep& step : twin_backlog_) {
+    if (core_) twin_->move_to(core_->current_core());
+    twin_->send_request(step.line, pool_.timeouts().for_a_step());
     differs_when_ = step.when;
-    for (const std::string& line : step.said) compare_with_twin(line);
+    for (const std::string& line : step.expected_output) compare_with_twin(line);
   }
   differs_when_.clear();
-  owed_.clear();
-  owed_bytes_ = 0;
+  twin_backlog_.clear();
+  twin_backlog_bytes_ = 0;
 }
 
 void SteppedNode::compare_with_twin(std::string_view line) {
   const std::string_view other = twin_->read_line();
   if (line == other || is_same_json(line, other)) return;
-  throw ProtocolBreach(
+  throw SteppedProtocolError(
       fmt::format("{}, `{}` in one process and `{}` in another: a node has no clock, chance, "
                   "thread or global variable but those it is given",
                   answers_differ, printable(line), printable(other)),

@@ -44,18 +44,18 @@ class SteppedNode final : public Node {
 
  private:
   // An input that the twin has not processed yet, with the output that it must produce.
-  struct OwedStep {
+  struct PendingTwinStep {
     std::string line;
     std::string when;  // "it was handed `read` from c1"
-    std::vector<std::string> said;
+    std::vector<std::string> expected_output;
   };
 
   void begin(const Start& start, NodeTime now);
-  void ask(ProgramProcess& process, std::string_view line, const Input& input);
+  void send_input(ProgramProcess& process, std::string_view line, const Input& input);
   void take_effects(Effects& effects);
   void let_twin_catch_up();
   void compare_with_twin(std::string_view line);
-  void give_up();
+  void discard_processes();
 
   ProgramPool& pool_;
   ProgramCommand command_;
@@ -63,16 +63,16 @@ class SteppedNode final : public Node {
   NodeSettings settings_;
   std::unique_ptr<ProgramProcess> process_;  // null after the program has failed
   std::unique_ptr<ProgramProcess> twin_;     // only the first node has one
-  std::vector<OwedStep> owed_;
-  std::size_t owed_bytes_ = 0;
+  std::vector<PendingTwinStep> twin_backlog_;
+  std::size_t twin_backlog_bytes_ = 0;
   std::string differs_when_;  // describes the twin's current step, for error messages
   // These three are set only in a simulation.
-  std::optional<StormWatch> storms_;
+  std::optional<MessageStormDetector> storms_;
   std::optional<SharedCore> core_;
-  std::optional<WakeUps> wake_ups_;
+  std::optional<PeriodicInterrupts> wake_ups_;
   NodeName self_;
   std::uint64_t step_ = 0;
-  bool was_introduced_ = false;
+  bool has_init_response_ = false;
 };
 
 }  // namespace faultrig::live

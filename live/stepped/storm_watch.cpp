@@ -32,16 +32,16 @@ bool calls_forth_inputs(const Effect& effect) {
 
 }  // namespace
 
-StormWatch::StormWatch(std::vector<NodeName> nodes, NodeTime now)
+MessageStormDetector::MessageStormDetector(std::vector<NodeName> nodes, NodeTime now)
     : nodes_(std::move(nodes)),
       began_(now),
       windows_{Window{milliseconds(1), max_per_instant, now, 0},
                Window{milliseconds(100), max_per_window, now, 0}} {}
 
-void StormWatch::begin_run() { requests = 0; }
+void MessageStormDetector::begin_run() { requests = 0; }
 
 // Messages may be many at once: after a pause a node is handed all that came meanwhile.
-std::string StormWatch::after_timer(NodeTime now) {
+std::string MessageStormDetector::after_timer(NodeTime now) {
   for (Window& window : windows_) {
     if (now - window.began >= window.length) {
       window.began = now;
@@ -56,7 +56,8 @@ std::string StormWatch::after_timer(NodeTime now) {
   return "";
 }
 
-std::string StormWatch::after(NodeTime now, const Input& input, const Effects& effects) {
+std::string MessageStormDetector::check_step(NodeTime now, const Input& input,
+                                             const Effects& effects) {
   if (std::holds_alternative<TimerFired>(input)) return after_timer(now);
   count_answers(input, effects);
   const std::chrono::duration<double> age = now - began_;
@@ -72,7 +73,7 @@ std::string StormWatch::after(NodeTime now, const Input& input, const Effects& e
 }
 
 // Timers take their time, and clients ask no more than they do.
-void StormWatch::count_answers(const Input& input, const Effects& effects) {
+void MessageStormDetector::count_answers(const Input& input, const Effects& effects) {
   if (std::holds_alternative<Start>(input)) return;
   if (const auto* received = std::get_if<MessageReceived>(&input)) {
     const std::string& src = received->message.src;

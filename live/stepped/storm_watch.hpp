@@ -17,15 +17,15 @@ namespace faultrig::live {
 
 // Watches one node from its start until it stops. It belongs to the thread that created it, which
 // simulates the whole cluster.
-class StormWatch {
+class MessageStormDetector {
  public:
   // `nodes` are all nodes of the cluster.
-  StormWatch(std::vector<NodeName> nodes, NodeTime now);
+  MessageStormDetector(std::vector<NodeName> nodes, NodeTime now);
   // Resets this thread's count of client requests, for a new run.
   static void begin_run();
 
   // Counts a step. Returns a description of the storm if a limit is exceeded, and otherwise "".
-  std::string after(NodeTime now, const Input& input, const Effects& effects);
+  std::string check_step(NodeTime now, const Input& input, const Effects& effects);
 
  private:
   struct Window {

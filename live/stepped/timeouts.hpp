@@ -16,7 +16,7 @@
 namespace faultrig::live {
 
 struct TimeoutLimits {
-  std::chrono::milliseconds of_sleep, of_computing;
+  std::chrono::milliseconds max_sleep, max_cpu_time;
 };
 
 class Timeouts {
@@ -32,12 +32,12 @@ class Timeouts {
             std::chrono::seconds(has_computed_ ? 2 : 10)};
   }
   // Returns whether the program has hung so often that this run should stop trying it.
-  bool has_ended() const { return hangs_in_a_row_ >= max_in_a_row; }
+  bool has_given_up() const { return hangs_in_a_row_ >= max_in_a_row; }
 
   // Call this at the start of a run, so that every seed gets at least two attempts.
   void begin_run() {
     has_computed_ = false;
-    hangs_in_a_row_ = std::min(hangs_in_a_row_.load(), max_in_a_row - chances_of_a_run);
+    hangs_in_a_row_ = std::min(hangs_in_a_row_.load(), max_in_a_row - min_attempts_per_run);
   }
   void note_hang(Hang kind, const std::string& what) {
     (kind == Hang::sleep ? has_slept_ : has_computed_) = true;
@@ -49,12 +49,12 @@ class Timeouts {
     const std::lock_guard lock(mutex_);
     return last_hang_;
   }
-  void note_good_end() { hangs_in_a_row_ = 0; }
+  void note_clean_stop() { hangs_in_a_row_ = 0; }
 
   static constexpr int max_in_a_row = 6;  // consecutive starts of nodes that ended in a hang
 
  private:
-  static constexpr int chances_of_a_run = 2;
+  static constexpr int min_attempts_per_run = 2;
 
   std::atomic<bool> has_slept_ = false;
   std::atomic<bool> has_computed_ = false;  // in this run

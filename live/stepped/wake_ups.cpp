@@ -41,12 +41,12 @@ thread_local timer_t timer_of_thread{};
 
 }  // namespace
 
-WakeUps::WakeUps() {
+PeriodicInterrupts::PeriodicInterrupts() {
   if (users == 0) timer_of_thread = start_timer();
   ++users;
 }
 
-WakeUps::~WakeUps() {
+PeriodicInterrupts::~PeriodicInterrupts() {
   if (--users == 0) ::timer_delete(timer_of_thread);
 }
 

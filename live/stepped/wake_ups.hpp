@@ -6,12 +6,12 @@
 namespace faultrig::live {
 
 // While this exists, any blocking system call of the thread that created it may be interrupted.
-class WakeUps {
+class PeriodicInterrupts {
  public:
-  WakeUps();
-  ~WakeUps();
-  WakeUps(const WakeUps&) = delete;
-  WakeUps& operator=(const WakeUps&) = delete;
+  PeriodicInterrupts();
+  ~PeriodicInterrupts();
+  PeriodicInterrupts(const PeriodicInterrupts&) = delete;
+  PeriodicInterrupts& operator=(const PeriodicInterrupts&) = delete;
 };
 
 }  // namespace faultrig::live

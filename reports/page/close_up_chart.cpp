@@ -198,15 +198,15 @@ void put_bar(std::string& out, const EventScale& scale, const Operation& operati
 // From below one bar to the next: rows begin ever further to the right and names stand behind their
 // bars, so such an arrow crosses no name.
 void put_tie(std::string& out, const EventScale& scale, std::span<const Operation> drawn,
-             const Tie& tie, double top) {
+             const OrderEdge& tie, double top) {
   const auto row_of = [&](std::int64_t event) {
     return std::ranges::find(drawn, event, &Operation::invoked_at) - drawn.begin();
   };
   const std::ptrdiff_t from = row_of(tie.from), to = row_of(tie.to);
   if (from >= std::ssize(drawn) || to >= std::ssize(drawn) || from >= to) return;
   const auto y_of = [&](std::ptrdiff_t row) { return top + row_height * static_cast<double>(row); };
-  const bool is_missed = tie.kind == Tie::Kind::missed_it;
-  const bool is_read = tie.kind == Tie::Kind::read_it;
+  const bool is_missed = tie.kind == OrderEdge::Kind::missed_it;
+  const bool is_read = tie.kind == OrderEdge::Kind::read_it;
   const double end = scale.x(tie.to) - 1;
   // Side by side where two leave one bar.
   const double begin = std::min(scale.x(tie.from) + (is_missed ? 4 : is_read ? 8 : 12), end - 7);
@@ -230,7 +230,7 @@ double room_for(std::span<const Operation> drawn, const std::vector<std::string>
 std::string drawn_close_up(const Sheet& sheet, std::span<const Operation> operations,
                            std::int64_t impossible, const ActiveFaults* faults,
                            const std::map<std::int64_t, std::string>& labels,
-                           std::span<const Tie> ties) {
+                           std::span<const OrderEdge> ties) {
   if (operations.empty()) return "";
   const std::span<const Operation> drawn = operations.first(std::min(max_rows, operations.size()));
   std::vector<std::string> words;
@@ -254,7 +254,7 @@ std::string drawn_close_up(const Sheet& sheet, std::span<const Operation> operat
     put_bar(out, scale, drawn[i], y, drawn[i].invoked_at == impossible, words[i]);
     y += row_height;
   }
-  for (const Tie& tie : ties) put_tie(out, scale, drawn, tie, top);
+  for (const OrderEdge& tie : ties) put_tie(out, scale, drawn, tie, top);
   if (is_timed) scale.put_times(out, bottom + 14);
   if (drawn.size() < operations.size()) {
     y += 18;
@@ -272,14 +272,14 @@ std::string drawn_close_up(const Sheet& sheet, std::span<const Operation> operat
 std::string close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
                            const ActiveFaults* faults,
                            const std::map<std::int64_t, std::string>& labels,
-                           std::span<const Tie> ties) {
+                           std::span<const OrderEdge> ties) {
   return drawn_close_up(wide_sheet, operations, impossible, faults, labels, ties);
 }
 
 std::string narrow_close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
                                   const ActiveFaults* faults,
                                   const std::map<std::int64_t, std::string>& labels,
-                                  std::span<const Tie> ties) {
+                                  std::span<const OrderEdge> ties) {
   return drawn_close_up(narrow_sheet, operations, impossible, faults, labels, ties);
 }
 

@@ -14,6 +14,6 @@ namespace faultrig {
 std::string narrow_close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
                                   const ActiveFaults* faults,
                                   const std::map<std::int64_t, std::string>& labels = {},
-                                  std::span<const Tie> ties = {});
+                                  std::span<const OrderEdge> ties = {});
 
 }  // namespace faultrig

@@ -84,7 +84,7 @@ class Diagram {
 
   void collect() {
     for (const ChosenMessage& each : choice_.messages) {
-      const SeenMessage& message = *each.message;
+      const LoggedMessage& message = *each.message;
       moments_.push_back({message.sent, Kind::sending, &each});
       const bool arrived = message.arrived.has_value();
       // One that never came is told where it left.
@@ -192,7 +192,7 @@ class Diagram {
         put(out, "<circle cx='{:.1f}' cy='{:.1f}' r='4' class='mark'/>\n",
             lanes_.at(moment.mark->mark->node), moment.y);
         put_text(out, words_from_, moment.y + 4, "label",
-                 brief(moment.mark->mark->node + ": " + moment.mark->words, letters()));
+                 brief(moment.mark->mark->node + ": " + moment.mark->label, letters()));
         return;
       case Kind::conflict:
       case Kind::end: {
@@ -212,7 +212,7 @@ class Diagram {
   }
 
   void draw_message(std::string& out, const Moment& moment) {
-    const SeenMessage& message = *moment.message->message;
+    const LoggedMessage& message = *moment.message->message;
     const bool arrived = moment.kind == Kind::arrival;
     const double from = lanes_.at(message.from), to = lanes_.at(message.to);
     const double begin = sent_at_.at(moment.message);
@@ -236,12 +236,12 @@ class Diagram {
     put_time(out, moment);
     const std::string remark = arrived ? "" : message.is_lost ? " (lost)" : " (in flight)";
     const std::string words =
-        fmt::format("{} to {}: {}", message.from, message.to, moment.message->words);
+        fmt::format("{} to {}: {}", message.from, message.to, moment.message->label);
     put_text(out, words_from_, moment.y + 4, is_own ? "label" : "label soft",
              brief(words, letters() - remark.size()) + remark);
   }
 
-  static std::string fate(const SeenMessage& message) {
+  static std::string fate(const LoggedMessage& message) {
     if (message.arrived) return ", received at " + seconds(*message.arrived);
     return message.is_lost ? ", lost" : "";
   }

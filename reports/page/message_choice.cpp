@@ -110,13 +110,13 @@ void collect_fields(const Value& body, Value::Map& fields) {
 class FieldChooser {
  public:
   FieldChooser(const MessageLog& log, const MessageSubject& subject)
-      : log_(log), subject_(subject), words_(strings::lower_case(subject.words)) {}
+      : log_(log), subject_(subject), words_(strings::lower_case(subject.description)) {}
 
   MessageChoice choose() const {
     std::vector<std::pair<std::string, std::vector<ChosenMessage>>> kinds;
     std::set<std::string> seen;
     MessageChoice choice;
-    for (const SeenMessage& message : log_.messages()) {
+    for (const LoggedMessage& message : log_.messages()) {
       if (message.sent > subject_.until) break;
       const Value body = message.message.wire_body();
       if (!is_on_subject(body)) continue;
@@ -181,7 +181,7 @@ class FieldChooser {
   }
 
   void add_marks(MessageChoice& choice) const {
-    for (const SeenMark& mark : log_.marks()) {
+    for (const LoggedNodeEvent& mark : log_.marks()) {
       if (mark.at > subject_.until || choice.marks.size() == max_marks) break;
       if (mark.at < choice.messages.front().message->sent) continue;
       const bool is_life = mark.event == "host.start" || mark.event == life_ends;
@@ -203,7 +203,7 @@ class Chooser {
     learn_topics();
     std::array<std::vector<ChosenMessage>, irrelevant> ranked;
     Time first = subject_.until;
-    for (const SeenMessage& message : log_.messages()) {
+    for (const LoggedMessage& message : log_.messages()) {
       if (message.sent > subject_.until) break;
       const Value body = message.message.wire_body();
       const std::string type = body.string_or("type", "");
@@ -241,18 +241,18 @@ class Chooser {
 
   bool is_on_subject(const std::vector<std::string>& topics) const {
     return std::ranges::any_of(topics, [&](const std::string& topic) {
-      return learnt_.contains(topic) || says(subject_.words, topic);
+      return learnt_.contains(topic) || says(subject_.description, topic);
     });
   }
 
   // What the node took in the very step that went wrong, and what it said then.
-  bool is_of_the_step(const SeenMessage& message) const {
+  bool is_of_the_step(const LoggedMessage& message) const {
     if (!subject_.operations.empty()) return false;
     return (message.to == subject_.node && message.arrived == subject_.until) ||
            (message.from == subject_.node && message.sent == subject_.until);
   }
 
-  bool is_of_a_client(const SeenMessage& message) const {
+  bool is_of_a_client(const LoggedMessage& message) const {
     return std::ranges::any_of(subject_.operations, [&](const Operation& operation) {
       const std::string client = "c" + process_name(operation);
       const Time end = ended_at(operation);  // when it may ask for the next thing
@@ -277,7 +277,7 @@ class Chooser {
     const bool has_operations = !subject_.operations.empty();
     bool is_named = false;
     std::set<std::string> of_step;
-    for (const SeenMessage& message : log_.messages()) {
+    for (const LoggedMessage& message : log_.messages()) {
       if (message.sent > subject_.until) break;
       const bool is_between_nodes = !message.from.starts_with('c') && !message.to.starts_with('c');
       const Value body = message.message.wire_body();
@@ -295,7 +295,7 @@ class Chooser {
     if (!has_operations && !is_named) learnt_ = std::move(of_step);
   }
 
-  int rank_of(const SeenMessage& message, const Value& body,
+  int rank_of(const LoggedMessage& message, const Value& body,
               const std::vector<std::string>& topics) const {
     if (is_of_a_client(message) || is_of_the_step(message)) return 0;
     const bool is_on_it = is_on_subject(topics) || carries_a_write(body);
@@ -303,7 +303,8 @@ class Chooser {
     const bool is_own = message.from == subject_.node || message.to == subject_.node;
     if (!subject_.operations.empty()) return is_own ? 1 : 2;
     if (is_own) return 0;
-    return says(subject_.words, message.from) && says(subject_.words, message.to) ? 1 : 2;
+    return says(subject_.description, message.from) && says(subject_.description, message.to) ? 1
+                                                                                              : 2;
   }
 
   // Beside marks on the subject: when a node that it names was started or ended.
@@ -315,13 +316,13 @@ class Chooser {
       drawn.insert(each.message->from);
       drawn.insert(each.message->to);
     }
-    for (const SeenMark& mark : log_.marks()) {
+    for (const LoggedNodeEvent& mark : log_.marks()) {
       if (mark.at > subject_.until) break;
       if (mark.at < first || (mark.node != subject_.node && !drawn.contains(mark.node))) continue;
       const std::vector<std::string> topics = topics_of(mark.event, mark.fields);
       const bool is_life = (mark.event == "host.start" || mark.event == life_ends) &&
                            mark.at <= last &&
-                           (mark.node == subject_.node || says(subject_.words, mark.node));
+                           (mark.node == subject_.node || says(subject_.description, mark.node));
       if (!is_life && !is_on_subject(topics)) continue;
       choice.marks.push_back({&mark, message_words_of(mark.event, mark.fields, topics)});
     }

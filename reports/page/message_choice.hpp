@@ -19,21 +19,21 @@ namespace faultrig {
 
 // The violation for which messages are selected.
 struct MessageSubject {
-  std::string words;  // its description; may be empty
-  std::string node;   // the node most involved, whose messages are preferred
-  Time until{};       // the time of the violation; later messages are ignored
+  std::string description;  // its description; may be empty
+  std::string node;         // the node most involved, whose messages are preferred
+  Time until{};             // the time of the violation; later messages are ignored
   std::vector<Operation> operations = {};
   std::vector<BrokenInvariant::LoggedEvent> events = {};  // the conflicting events; always drawn
 };
 
 struct ChosenMessage {
-  const SeenMessage* message;  // points into the log
-  std::string words;           // its label: "request vote, term 3"
+  const LoggedMessage* message;  // points into the log
+  std::string label;             // its label: "request vote, term 3"
 };
 // A local event of a node that the diagram shows.
 struct ChosenMark {
-  const SeenMark* mark;
-  std::string words;  // its label: "becomes leader, term 3"
+  const LoggedNodeEvent* mark;
+  std::string label;  // its label: "becomes leader, term 3"
 };
 
 struct MessageChoice {

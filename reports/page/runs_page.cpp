@@ -121,7 +121,7 @@ std::string runs_page(const std::vector<RunSummary>& runs, const RunFilter& filt
     if (!run.target.empty()) targets.insert(run.target);
     const bool is_in = (filter.state.empty() || run.state == filter.state) &&
                        (filter.target.empty() || run.target == filter.target) &&
-                       has_all(all_words(run), filter.words);
+                       has_all(all_words(run), filter.search_terms);
     if (is_in) wanted.push_back(&run);
   }
   std::string page = head("Runs");
@@ -131,7 +131,7 @@ std::string runs_page(const std::vector<RunSummary>& runs, const RunFilter& filt
       "<form class='search' role='search'><input type='search' name='q' value='{}' "
       "aria-label='search' placeholder='search: stale read, partition, seed 7 ...'>{}{}"
       "<button>search</button></form>\n",
-      escape_markup(filter.words), choice("state", "any verdict", states, filter.state),
+      escape_markup(filter.search_terms), choice("state", "any verdict", states, filter.state),
       choice("target", "any target", targets, filter.target));
   const std::size_t pages = (wanted.size() + runs_a_page - 1) / runs_a_page;
   const std::size_t first = std::min(filter.page, pages > 0 ? pages - 1 : 0) * runs_a_page;
@@ -150,7 +150,8 @@ std::string runs_page(const std::vector<RunSummary>& runs, const RunFilter& filt
     page += fmt::format(
         "<form class='search'><input type='hidden' name='q' value='{}'><input type='hidden' "
         "name='state' value='{}'><input type='hidden' name='target' value='{}'>page",
-        escape_markup(filter.words), escape_markup(filter.state), escape_markup(filter.target));
+        escape_markup(filter.search_terms), escape_markup(filter.state),
+        escape_markup(filter.target));
     for (std::size_t i = 0; i < pages; ++i) {
       page += fmt::format("<button name='page' value='{}'{}>{}</button>", i,
                           i * runs_a_page == first ? " disabled" : "", i + 1);

@@ -25,7 +25,7 @@ struct RunSummary {
 };
 
 struct RunFilter {
-  std::string words;  // search terms, all of which must occur in a run's summary
+  std::string search_terms;  // search terms, all of which must occur in a run's summary
   std::string state;
   std::string target;
   std::size_t page = 0;  // the page number; each has 100 runs

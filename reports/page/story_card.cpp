@@ -106,7 +106,8 @@ std::string hints_part(const Report& report, const Chapter& chapter) {
     return part("alike", "Likely cause", paragraphs(record->hints));
   }
   std::string text;
-  if (!chapter.pitfall.empty()) text = part("alike", "Likely cause", paragraphs({chapter.pitfall}));
+  if (!chapter.likely_cause.empty())
+    text = part("alike", "Likely cause", paragraphs({chapter.likely_cause}));
   if (record == nullptr || record->hints.empty()) return text;
   return text + part("alike", "Notes", paragraphs(record->hints));
 }
@@ -124,11 +125,11 @@ std::string title_of(const Chapter& chapter, bool is_first) {
 }
 
 std::vector<Sentence> faults_of(const Chapter& chapter) {
-  if (!chapter.in_force) return {};
-  if (chapter.in_force->empty()) return {"No fault was active at that time."};
+  if (!chapter.faults) return {};
+  if (chapter.faults->empty()) return {"No fault was active at that time."};
   std::vector<Sentence> lines;
-  for (const ActiveFault& fault : *chapter.in_force) {
-    lines.emplace_back(fault.words + "." + (fault.remark.empty() ? "" : " " + fault.remark));
+  for (const ActiveFault& fault : *chapter.faults) {
+    lines.emplace_back(fault.description + "." + (fault.remark.empty() ? "" : " " + fault.remark));
   }
   return lines;
 }
@@ -137,8 +138,8 @@ std::vector<Sentence> faults_of(const Chapter& chapter) {
 std::string words_of(const Chapter& chapter) {
   const bool is_broken = chapter.validity == Validity::invalid;
   std::string text;
-  if (!chapter.promise.empty()) {
-    text = part("promise", "The guarantee", "<p>" + escape_markup(chapter.promise) + "</p>\n");
+  if (!chapter.guarantee.empty()) {
+    text = part("promise", "The guarantee", "<p>" + escape_markup(chapter.guarantee) + "</p>\n");
   }
   if (!chapter.excerpt.empty()) {
     const std::string lines = fmt::format("{}", fmt::join(chapter.excerpt, "\n"));
@@ -146,11 +147,12 @@ std::string words_of(const Chapter& chapter) {
   }
   text += lines_part("steps", is_broken ? "What happened" : "Why it is unknown", "ol",
                      chapter.steps, steps_folding);
-  text += lines_part("certain", "Why this is a violation", "ul", chapter.certain, reasons_folding);
-  text += lines_part("certain", "What to try", "ul", chapter.helps, steps_folding);
+  text +=
+      lines_part("certain", "Why this is a violation", "ul", chapter.why_invalid, reasons_folding);
+  text += lines_part("certain", "What to try", "ul", chapter.suggestions, steps_folding);
   text += lines_part("force", chapter.are_faults_earlier ? "Faults before that" : "Active faults",
                      "ul", faults_of(chapter), faults_folding);
-  return is_broken ? text + doubts_part(chapter.doubts) : text;
+  return is_broken ? text + doubts_part(chapter.false_alarms) : text;
 }
 
 std::string figure(std::string_view caption, const std::string& picture,
@@ -173,24 +175,24 @@ StepNumbers numbers_of(const Chapter& chapter) {
 
 std::string close_up(const Report& report, const Chapter& chapter) {
   std::vector<Operation> drawn = chapter.operations;
-  for (const Operation& operation : chapter.operations_too) {
+  for (const Operation& operation : chapter.context_operations) {
     const bool is_drawn =
         std::ranges::count(drawn, operation.invoked_at, &Operation::invoked_at) > 0;
     if (!is_drawn) drawn.push_back(operation);
   }
   std::ranges::stable_sort(drawn, {}, &Operation::invoked_at);
-  const ActiveFaults* faults = chapter.in_force ? &*chapter.in_force : nullptr;
+  const ActiveFaults* faults = chapter.faults ? &*chapter.faults : nullptr;
   const std::string picture =
-      close_up_chart(drawn, chapter.impossible, faults, chapter.labels, chapter.ties);
+      close_up_chart(drawn, chapter.impossible, faults, chapter.labels, chapter.order_edges);
   std::string caption = "The operations that prove it, in order";
-  if (!chapter.ties.empty()) {
+  if (!chapter.order_edges.empty()) {
     caption = "The same steps. Blue arrows: what was read; red, dashed: what was missed";
   } else if (report.record != nullptr) {
     caption += ": process and node; shaded: active faults";
   }
   if (picture.find("class='gap'") != std::string::npos) caption += "; dotted: skipped time";
   return figure(caption, picture + narrow_close_up_chart(drawn, chapter.impossible, faults,
-                                                         chapter.labels, chapter.ties));
+                                                         chapter.labels, chapter.order_edges));
 }
 
 constexpr std::size_t max_caption_size = 300;
@@ -340,7 +342,7 @@ std::string messages_figure(const Report& report, const Chapter& chapter, bool i
   if (chapter.checker == checks::convergence && record != nullptr && record->convergence &&
       !record->convergence->reached) {
     const MessageSubject subject = subject_of(*record->convergence);
-    return figure_of(log, subject, "Related messages: " + subject.words,
+    return figure_of(log, subject, "Related messages: " + subject.description,
                      "the nodes never converged");
   }
   if (!chapter.operations.empty()) {

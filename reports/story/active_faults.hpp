@@ -20,7 +20,7 @@ namespace faultrig {
 struct ActiveFault {
   const FaultRecord* record = nullptr;  // borrowed from the run's record
   // Its description: "#2 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)".
-  std::string words;
+  std::string description;
   // A sentence on how it relates to the node that gave the impossible response; may be empty.
   std::string remark;
 };

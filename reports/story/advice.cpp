@@ -88,7 +88,7 @@ std::optional<WayOn> way_to_be_surer(const Report& report) {
 std::vector<std::string> remarks_on_valid(const Report& report) {
   if (report.record == nullptr) return {};
   std::vector<std::string> remarks = report.record->hints;
-  std::string unanswered = unanswered_in_peace(report);
+  std::string unanswered = fault_free_timeouts_warning(report);
   if (!unanswered.empty()) remarks.insert(remarks.begin(), std::move(unanswered));
   std::string repeated = repeated_id_field(report);
   if (!repeated.empty()) remarks.insert(remarks.begin(), std::move(repeated));
@@ -97,7 +97,7 @@ std::vector<std::string> remarks_on_valid(const Report& report) {
   return remarks;
 }
 
-std::string pitfall_of(Shape shape) {
+std::string likely_cause_of(Shape shape) {
   switch (shape) {
     case Shape::value_went_back:
       return "A value often goes back because a read saw a write that only a few nodes had, and "
@@ -130,7 +130,7 @@ std::string pitfall_of(Shape shape) {
   return "";
 }
 
-std::string pitfall_of(const BrokenProperties& evidence, std::string_view checker) {
+std::string likely_cause_of(const BrokenProperties& evidence, std::string_view checker) {
   if (evidence.findings.empty()) return "";
   const std::string& property = evidence.findings.front().property;
   if (property == "lost") return lost_words;
@@ -144,7 +144,7 @@ std::string pitfall_of(const BrokenProperties& evidence, std::string_view checke
   return "";
 }
 
-std::string pitfall_of(const BrokenInvariant& broken) {
+std::string likely_cause_of(const BrokenInvariant& broken) {
   if (broken.property == "monotonic-term") {
     return "A term often falls because a node adopts the term of a late reply or of a snapshot "
            "without comparing it with its current one.";
@@ -170,13 +170,13 @@ std::string pitfall_of(const BrokenInvariant& broken) {
   return "";
 }
 
-std::string pitfall_of_causality() {
+std::string likely_cause_of_causal_anomaly() {
   return "This often comes from applying updates as they arrive. An update that depends on another "
          "must wait for it.";
 }
 
-std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, Time from,
-                           Time until) {
+std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& record, Time from,
+                                Time until) {
   const auto had = [&](std::string_view family) {
     return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
       return fault.took_effect && fault.family == family && fault.started <= until;
@@ -186,7 +186,7 @@ std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, 
     return "A restart brings back elements whose removal was not stored yet. A resent enqueue "
            "has the same effect, and so has a lease that the dequeue does not acknowledge.";
   }
-  if (record.nodes.size() == 1 && pitfall == pitfall_of(Shape::held_by_two)) {
+  if (record.nodes.size() == 1 && pitfall == likely_cause_of(Shape::held_by_two)) {
     if (had("power")) return "A power failure loses locks that were granted before an fsync.";
     if (had("kill")) {
       return "A restart loses locks that are kept only in memory. If a lock has a lease, that may "
@@ -195,8 +195,8 @@ std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, 
     return had("pause") || had("clock") ? "A lease may have expired while it was held." : "";
   }
   const bool is_about_replicas = pitfall == lost_words ||
-                                 pitfall == pitfall_of(Shape::stale_read) ||
-                                 pitfall == pitfall_of(Shape::value_went_back);
+                                 pitfall == likely_cause_of(Shape::stale_read) ||
+                                 pitfall == likely_cause_of(Shape::value_went_back);
   if (record.nodes.size() != 1 || !is_about_replicas) {
     return pitfall == lost_words && !record.nodes.empty() && record.faults.empty() ? "" : pitfall;
   }
@@ -214,7 +214,7 @@ std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, 
              : "";
 }
 
-std::string pitfall_of_totals() {
+std::string likely_cause_of_wrong_total() {
   return "Wrong totals often come from transfers that are seen half done, or of which only one "
          "half survived a failure.";
 }

@@ -35,15 +35,15 @@ std::vector<std::string> remarks_on_valid(const Report& report);
 // These return one sentence on a common cause of the anomaly, or an empty string. It is the
 // fallback if nothing better is known; a simulated run is instead compared with planted bugs
 // (runner/hints/signature).
-std::string pitfall_of(Shape shape);
-std::string pitfall_of(const BrokenProperties& evidence, std::string_view checker);
-std::string pitfall_of(const BrokenInvariant& broken);
-std::string pitfall_of_causality();
-std::string pitfall_of_totals();
+std::string likely_cause_of(Shape shape);
+std::string likely_cause_of(const BrokenProperties& evidence, std::string_view checker);
+std::string likely_cause_of(const BrokenInvariant& broken);
+std::string likely_cause_of_causal_anomaly();
+std::string likely_cause_of_wrong_total();
 // Adapts a common cause to this run, replacing it if the run lacks the replicas or faults that it
 // mentions. `from` is when the last acknowledged write of the anomaly was sent. Faults that began
 // after `until` cannot be the cause.
-std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, Time from,
-                           Time until);
+std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& record, Time from,
+                                Time until);
 
 }  // namespace faultrig

@@ -28,14 +28,15 @@ Anomaly unexplained(const NotLinearizable& evidence) {
   if (nearby.size() < evidence.core.size()) {
     if (!evidence.refused.empty()) {
       const NotLinearizable::Refused& refused = evidence.refused.front();
-      anomaly.sentences.push_back(fate_of(refused.operation));
+      anomaly.sentences.push_back(outcome_sentence(refused.operation));
       anomaly.sentences.emplace_back(
           fmt::format("No order got past this operation: {}.", shown(refused.reason, 400)));
     }
     anomaly.sentences.emplace_back(
         fmt::format("These are the {} operations around it.", nearby.size()));
   }
-  for (const Operation& operation : nearby) anomaly.sentences.push_back(fate_of(operation));
+  for (const Operation& operation : nearby)
+    anomaly.sentences.push_back(outcome_sentence(operation));
   return anomaly;
 }
 
@@ -133,8 +134,8 @@ class LockAnomalyFinder {
 
   Anomaly describe_holders(const Operation& first, const Operation& second) const {
     std::vector<Sentence> sentences = {
-        fate_of(first), fate_of(second),
-        fmt::format("Neither had begun to release {} by then.", object_words(evidence_))};
+        outcome_sentence(first), outcome_sentence(second),
+        fmt::format("Neither had begun to release {} by then.", describe_object(evidence_))};
     if (is_fenced_lock(evidence_.model) && second.output.is_integer()) {
       sentences.emplace_back(fmt::format(
           "So client {} still held the lock when client {} acquired it, with token {}.",
@@ -198,7 +199,7 @@ bool same(const Operation& a, const Operation& b) { return a.invoked_at == b.inv
 class RegisterAnomalyFinder {
  public:
   RegisterAnomalyFinder(const NotLinearizable& evidence, std::span<const Operation> operations)
-      : evidence_(evidence), object_(object_words(evidence)) {
+      : evidence_(evidence), object_(describe_object(evidence)) {
     for (const Operation& operation : operations) {
       if (operation.key == evidence.key) all_.push_back(&operation);
     }
@@ -232,12 +233,12 @@ class RegisterAnomalyFinder {
   // Returns a clause like "process 7 read 38 from key 17 on n2 at 4.125 s (event 4)".
   std::string observation_clause(const Operation& operation) const {
     if (!is_cas(operation)) {
-      return asking(operation,
-                    fmt::format("read {} from {}", value_words(*seen(operation)), object_));
+      return describe_invocation(
+          operation, fmt::format("read {} from {}", value_words(*seen(operation)), object_));
     }
-    return asking(operation,
-                  fmt::format("successfully changed {} from {} to {}", object_,
-                              value_words(*seen(operation)), value_words(*written(operation))));
+    return describe_invocation(
+        operation, fmt::format("successfully changed {} from {} to {}", object_,
+                               value_words(*seen(operation)), value_words(*written(operation))));
   }
 
   Sentence observation_sentence(const Operation& witness) const {
@@ -273,7 +274,7 @@ class RegisterAnomalyFinder {
       if (writer->outcome != Outcome::fail || written(*writer) != seen(witness)) continue;
       if (!began_before_end_of(*writer, witness)) continue;
       return report(Shape::failed_write, "A write that was reported as failed took effect",
-                    {fate_of(*writer),
+                    {outcome_sentence(*writer),
                      {fmt::format("Yet {}.", observation_clause(witness)), {witness.invoked_at}}},
                     witness);
     }
@@ -309,7 +310,7 @@ class RegisterAnomalyFinder {
     std::vector<Sentence> sentences = {
         observation_sentence(witness),
         {fmt::format("The first {} of {} was not invoked until later{}.", (*first)->f,
-                     value_words(value), when_asked(**first)),
+                     value_words(value), invocation_time_text(**first)),
          {(*first)->invoked_at}}};
     if (is_zero_value(value) && may_be_initial(value))
       sentences.push_back(initial_value_hint(value));
@@ -358,7 +359,7 @@ class RegisterAnomalyFinder {
         if (!is_cas(first) || !is_cas(second) || !seen(first)) continue;
         if (seen(first) != seen(second) || write_count(*seen(first)) > 1) continue;
         return report(Shape::double_cas, "One value was replaced twice",
-                      {fate_of(first), fate_of(second),
+                      {outcome_sentence(first), outcome_sentence(second),
                        fmt::format("Both found {} in {}, but it was written only once, and the "
                                    "first to succeed replaced it.",
                                    value_words(*seen(first)), object_)},
@@ -413,15 +414,15 @@ class RegisterAnomalyFinder {
     const Operations old_writers = possible_writers(*seen(reader), reader);
     if (!old_writers.empty()) {
       const Operation& old_writer = *old_writers.back();
-      sentences.push_back(fate_of(old_writer));
+      sentences.push_back(outcome_sentence(old_writer));
       const Operation* const earlier = seen_before(*seen(reader), newer);
       if (!precedes(old_writer, newer) && earlier != nullptr) {
         sentences.push_back(observation_sentence(*earlier));
       }
     }
-    sentences.push_back(fate_of(newer));
+    sentences.push_back(outcome_sentence(newer));
     sentences.push_back(
-        {fmt::format("{}, {}{}.", capital(later_words(newer, reader)), observation_clause(reader),
+        {fmt::format("{}, {}{}.", capital(describe_gap(newer, reader)), observation_clause(reader),
                      old_writers.empty() ? ", as if nothing had been written" : ""),
          {reader.invoked_at}});
     const MissedWrite missed = analyze_missed_write(reader, newer);
@@ -489,9 +490,9 @@ class RegisterAnomalyFinder {
         return report(
             Shape::value_went_back, "A value went back",
             {{fmt::format("{}, and the response arrived{}.", capital(observation_clause(*first)),
-                          when_answered(*first)),
+                          completion_time_text(*first)),
               {first->invoked_at}},
-             {fmt::format("{}, {}.", capital(later_words(*first, *second)),
+             {fmt::format("{}, {}.", capital(describe_gap(*first, *second)),
                           observation_clause(*second)),
               {second->invoked_at}},
              fmt::format("Once {} has been seen, the older value {} must not be returned again.",
@@ -529,7 +530,7 @@ Anomaly anomaly_of(Shape shape, std::string title, std::vector<Sentence> sentenc
 
 Anomaly recognise(const NotLinearizable& evidence, std::span<const Operation> operations) {
   for (const auto& recognise_in :
-       {recognise_in_collection, recognise_in_register, recognise_in_lock}) {
+       {classify_collection_anomaly, classify_register_anomaly, classify_lock_anomaly}) {
     Anomaly found = recognise_in(evidence, operations);
     if (found.shape != Shape::unexplained) return found;
   }
@@ -559,7 +560,7 @@ std::string difference_in_type(const Value& value, const std::vector<Value>& wri
       shown(with_type(value), longest_value), shown(with_type(*type_mismatch), longest_value));
 }
 
-std::string object_words(const NotLinearizable& evidence) {
+std::string describe_object(const NotLinearizable& evidence) {
   if (evidence.key) return fmt::format("key {}", value_words(*evidence.key));
   const std::string& model = evidence.model;
   if (model == "cas-register") return "the register";
@@ -585,7 +586,8 @@ std::string headline(const Anomaly& anomaly, const NotLinearizable& evidence) {
   return text;
 }
 
-Anomaly recognise_in_lock(const NotLinearizable& evidence, std::span<const Operation> operations) {
+Anomaly classify_lock_anomaly(const NotLinearizable& evidence,
+                              std::span<const Operation> operations) {
   const std::string& model = evidence.model;
   const bool has_one_permit = evidence.initial.is_nil() || evidence.initial == Value(1);
   const bool is_lock = model == "mutex" || model == "reentrant-lock" || is_fenced_lock(model) ||
@@ -594,8 +596,8 @@ Anomaly recognise_in_lock(const NotLinearizable& evidence, std::span<const Opera
   return LockAnomalyFinder(evidence, operations.empty() ? evidence.core : operations).recognise();
 }
 
-Anomaly recognise_in_register(const NotLinearizable& evidence,
-                              std::span<const Operation> operations) {
+Anomaly classify_register_anomaly(const NotLinearizable& evidence,
+                                  std::span<const Operation> operations) {
   const std::string& model = evidence.model;
   const bool is_register = model == "register" || model == "cas-register" || model == "kv-map";
   return is_register ? RegisterAnomalyFinder(evidence, operations).recognise() : Anomaly();

@@ -55,11 +55,12 @@ std::span<const Operation> operations_near_failure(const NotLinearizable& eviden
 
 // Each of these classifies the violations of one kind of object. It returns `unexplained`, without
 // sentences, for other models and if no pattern fits.
-Anomaly recognise_in_collection(const NotLinearizable& evidence,
-                                std::span<const Operation> operations);
-Anomaly recognise_in_register(const NotLinearizable& evidence,
+Anomaly classify_collection_anomaly(const NotLinearizable& evidence,
+                                    std::span<const Operation> operations);
+Anomaly classify_register_anomaly(const NotLinearizable& evidence,
+                                  std::span<const Operation> operations);
+Anomaly classify_lock_anomaly(const NotLinearizable& evidence,
                               std::span<const Operation> operations);
-Anomaly recognise_in_lock(const NotLinearizable& evidence, std::span<const Operation> operations);
 
 Anomaly anomaly_of(Shape shape, std::string title, std::vector<Sentence> sentences,
                    const Operation& culprit);
@@ -69,7 +70,7 @@ Anomaly anomaly_of(Shape shape, std::string title, std::vector<Sentence> sentenc
 std::string difference_in_type(const Value& value, const std::vector<Value>& written);
 
 // Names the object of the violation: "key 4", or without a key "the register" or "the list".
-std::string object_words(const NotLinearizable& evidence);
+std::string describe_object(const NotLinearizable& evidence);
 
 // Summarizes the anomaly in one line: "A stale read: key 17, answered by n2".
 std::string headline(const Anomaly& anomaly, const NotLinearizable& evidence);

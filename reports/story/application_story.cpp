@@ -213,19 +213,19 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
     chapter.steps.insert(later, read_step(shown, element));
     if (const FaultRecord* const kill = fault_during(record, "kill", period)) {
       chapter.steps.push_back({fmt::format("Then {} (fault #{}).", fault_clause(*kill), kill->id)});
-      chapter.pitfall = fmt::format(
+      chapter.likely_cause = fmt::format(
           "The request had taken effect, and was gone after {} restarted. Check that it is stored "
           "durably. If that service is only a fake, spare it with `faults = false`.",
           listed(kill->targets));
     }
     if (is_apart) {
-      chapter.pitfall = fmt::format(
+      chapter.likely_cause = fmt::format(
           "{} never showed it, though {} did. Check that the replicas use the same database: each "
           "has its own {{data}} and /tmp.",
           last.node, shown.node);
     } else if (active_faults(record, std::span(&shown, 1), period).empty() &&
-               chapter.pitfall.empty()) {
-      chapter.pitfall =
+               chapter.likely_cause.empty()) {
+      chapter.likely_cause =
           "It disappeared while no fault was active. If the list has only recent rows, or finished "
           "ones are removed on purpose, have `client.read` return all of them.";
     }
@@ -248,15 +248,16 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
   }
   if (!was_shown) {
     const bool has_deadline = record.plan.workload_options.has("within_ms");
-    chapter.helps.emplace_back(fmt::format("If this work may take longer, {} `workload.within_ms`.",
-                                           has_deadline ? "raise" : "state its deadline in"));
+    chapter.suggestions.emplace_back(
+        fmt::format("If this work may take longer, {} `workload.within_ms`.",
+                    has_deadline ? "raise" : "state its deadline in"));
     if (record.faults.empty()) {
-      chapter.helps.emplace_back(
+      chapter.suggestions.emplace_back(
           "No fault was needed, so check that `client.read` returns all rows.");
     } else if (request.attempts.front().outcome == Outcome::ok &&
                ended_at(request.attempts.front()) + std::chrono::seconds(2) <
                    record.faults.front().started) {
-      chapter.helps.emplace_back(
+      chapter.suggestions.emplace_back(
           "It was accepted well before the first fault, so check that `client.read` returns all "
           "rows, "
           "for example with --faults none.");
@@ -273,7 +274,7 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
   chapter.steps.clear();
   chapter.when = "at " + seconds(first.invoke_time);
   // These clients retry on purpose.
-  std::erase_if(chapter.doubts,
+  std::erase_if(chapter.false_alarms,
                 [](const FalseAlarm& doubt) { return doubt.topic == "Client retries"; });
   const bool has_lost_reply = add_attempts(record, request, chapter.steps);
   SuspectPeriod period{first.invoke_time, ended_at(request.attempts.back())};
@@ -284,20 +285,20 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
   }
   if (finding.property == "applied-but-rejected" &&
       http_status_in(first.error.value_or("")) / 100 == 3) {
-    chapter.pitfall =
+    chapter.likely_cause =
         "If this redirect means success, move its status from `client.refusals` to `client.done`.";
   } else if (finding.property == "applied-but-rejected") {
-    chapter.pitfall =
+    chapter.likely_cause =
         "A status such as 400 or 409 promises that nothing happened. After a timeout, the outcome "
         "is unknown.";
   } else if (request.effects() > 1) {
     if (!has_late_second_effect(report, request)) {
-      chapter.pitfall = cause_of_duplicate(record, request, finding.property, has_lost_reply);
+      chapter.likely_cause = cause_of_duplicate(record, request, finding.property, has_lost_reply);
       if (finding.property != concurrent_duplicate && is_caused_by_last_copy(report, request)) {
         const Operation& accepted = request.attempts[request.attempts.size() - 2];
         const FaultRecord* const kill =
             fault_during(record, "kill", {ended_at(accepted), ended_at(request.attempts.back())});
-        chapter.pitfall = fmt::format(
+        chapter.likely_cause = fmt::format(
             "A copy of an accepted request was not recognized {} later. Its idempotency key may "
             "have expired{}.",
             seconds(request.attempts.back().invoke_time - ended_at(accepted)),
@@ -305,12 +306,12 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
       }
     }
     // The second effect may have come at any time before the read.
-    if (chapter.pitfall.empty()) period.to = ended_at(request.reads.back());
+    if (chapter.likely_cause.empty()) period.to = ended_at(request.reads.back());
   }
   if (record.faults.empty()) return;
   const std::span<const Operation> cited =
       request.reads.size() > 1 ? std::span(request.reads).first(1) : std::span(&first, 1);
-  chapter.in_force = active_faults(record, cited, period);
+  chapter.faults = active_faults(record, cited, period);
 }
 
 // A usual cause is named only if the fault that it needs was active during the cited operations.
@@ -378,8 +379,8 @@ void explain_for_application(const Report& report, const Verdict& verdict, Chapt
   const bool has_attempts =
       verdict.checker == exactly_once_check || verdict.checker == delivery_check;
   if (!has_attempts && verdict.checker != freshness_check && !is_application(record)) return;
-  chapter.pitfall = supported_cause(record, verdict,
-                                    finding != nullptr ? finding->operations : chapter.operations);
+  chapter.likely_cause = supported_cause(
+      record, verdict, finding != nullptr ? finding->operations : chapter.operations);
   if (finding != nullptr && (has_attempts || verdict.checker == freshness_check)) {
     const std::uint64_t count = broken->counts.front().second;
     // What all such findings have in common follows a semicolon.
@@ -388,19 +389,19 @@ void explain_for_application(const Report& report, const Verdict& verdict, Chapt
     if (count > 1) chapter.headline += fmt::format(", one of {} such cases", count);
     if (has_attempts) return explain_request(report, *finding, chapter);
     if (!record.plan.workload_options.has("max_stale_ms")) {
-      chapter.helps.emplace_back(
+      chapter.suggestions.emplace_back(
           "The limit is the default. If this cache may be stale for longer, state that in "
           "`workload.max_stale_ms`.");
     }
     chapter.steps.clear();
-    for (const Operation& one : finding->operations) chapter.steps.push_back(fate_of(one));
+    for (const Operation& one : finding->operations) chapter.steps.push_back(outcome_sentence(one));
     const auto from_newer = std::span(finding->operations).last(2);
-    chapter.in_force = active_faults(record, from_newer);
+    chapter.faults = active_faults(record, from_newer);
     return;
   }
   constexpr std::size_t max_steps = 10;
   for (const Operation& operation : chapter.operations) {
-    if (chapter.ties.empty() && chapter.steps.size() < max_steps && !only_reads(operation)) {
+    if (chapter.order_edges.empty() && chapter.steps.size() < max_steps && !only_reads(operation)) {
       add_lost_replies(record, operation, chapter.steps);
     }
   }

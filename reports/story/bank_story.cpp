@@ -94,9 +94,9 @@ void explain_half_transfer(std::int64_t total, std::span<const Operation> operat
              who_answered(*transfer), seconds(transfer->invoke_time),
              *excess > 0 ? "credit" : "debit", *excess > 0 ? "debit" : "credit"),
          {transfer->invoked_at, read.invoked_at}});
-    chapter.operations_too.push_back(*transfer);
+    chapter.context_operations.push_back(*transfer);
     if (std::ranges::count(chapter.operations, read.invoked_at, &Operation::invoked_at) == 0) {
-      chapter.operations_too.push_back(read);
+      chapter.context_operations.push_back(read);
     }
     return;
   }
@@ -118,14 +118,14 @@ std::string bad_read_words(const BrokenBank::BadRead& read) {
   return "?";
 }
 
-void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Report& report,
-             Chapter& chapter) {
+void explain_evidence(const BrokenBank& evidence, const Verdict& /*verdict*/, const Report& report,
+                      Chapter& chapter) {
   const Operation& first = evidence.first.read;
   chapter.headline =
       title_of(evidence.first) + (first.node.empty() ? "" : ", returned by " + first.node);
   using enum BrokenBank::Kind;
   if (evidence.first.kind == wrong_total) {
-    chapter.pitfall = pitfall_of_totals();
+    chapter.likely_cause = likely_cause_of_wrong_total();
   }
   const std::array<std::pair<const char*, const BrokenBank::BadRead*>, 3> reads = {
       {{"First", &evidence.first}, {"Worst", &evidence.worst}, {"Last", &evidence.last}}};
@@ -134,7 +134,8 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
     if (std::ranges::count(chapter.operations, event, &Operation::invoked_at) > 0) continue;
     chapter.steps.push_back(
         {fmt::format("{}: {} and found that {}.", which,
-                     asking(bad->read, "read the balances", "from"), bad_read_words(*bad)),
+                     describe_invocation(bad->read, "read the balances", "from"),
+                     bad_read_words(*bad)),
          {event}});
     chapter.operations.push_back(bad->read);
   }
@@ -142,14 +143,14 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
     explain_half_transfer(evidence.total, report.operations, chapter);
   }
   // No transfer, repeated or misreported, changes the total.
-  chapter.doubts = {
+  chapter.false_alarms = {
       {"The total", fmt::format("only if the accounts did not begin with {} in all, or "
                                 "if a read is not meant to see them at one moment.",
                                 evidence.total)}};
   if (evidence.first.kind == BrokenBank::Kind::negative_balance) {
-    chapter.doubts = {{"Overdrafts", "only if this system allows them."}};
+    chapter.false_alarms = {{"Overdrafts", "only if this system allows them."}};
   }
-  chapter.certain.push_back(
+  chapter.why_invalid.push_back(
       {fmt::format("The balances must add up to {}, whatever the order of the transfers. {} of {} "
                    "returned invalid balances.",
                    evidence.total, evidence.bad,
@@ -158,8 +159,8 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
        wrong_marks});
   chapter.impossible = first.invoked_at;
   if (report.record != nullptr) {
-    chapter.in_force = active_faults(*report.record, std::span(&first, 1),
-                                     since_last_good_read(first, report.operations));
+    chapter.faults = active_faults(*report.record, std::span(&first, 1),
+                                   since_last_good_read(first, report.operations));
   }
   chapter.chart_caption =
       "The total balance in each read. Numbers refer to the steps of the explanation";

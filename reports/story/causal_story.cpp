@@ -213,26 +213,27 @@ class Reasoning {
 };
 
 // Arrows for what clients did and saw, and for what they should have seen.
-std::vector<Tie> ties_of(const NotCausal& evidence) {
-  std::vector<Tie> ties;
-  const auto add = [&](std::size_t from, std::size_t to, Tie::Kind kind) {
-    const Tie tie{evidence.operations[from].invoked_at, evidence.operations[to].invoked_at, kind};
+std::vector<OrderEdge> ties_of(const NotCausal& evidence) {
+  std::vector<OrderEdge> ties;
+  const auto add = [&](std::size_t from, std::size_t to, OrderEdge::Kind kind) {
+    const OrderEdge tie{evidence.operations[from].invoked_at, evidence.operations[to].invoked_at,
+                        kind};
     if (std::ranges::find(ties, tie) == ties.end()) ties.push_back(tie);
   };
   for (const NotCausal::Link& link : evidence.links) {
     switch (link.reason) {
       case CausalReason::session_order:
-        add(link.from, link.to, Tie::Kind::same_process);
+        add(link.from, link.to, OrderEdge::Kind::same_process);
         break;
       case CausalReason::reads_from:
-        add(link.from, link.to, Tie::Kind::read_it);
+        add(link.from, link.to, OrderEdge::Kind::read_it);
         break;
       case CausalReason::conflict_order:
-        add(link.to, link.read.value_or(link.to), Tie::Kind::read_it);
-        add(link.from, link.read.value_or(link.to), Tie::Kind::missed_it);
+        add(link.to, link.read.value_or(link.to), OrderEdge::Kind::read_it);
+        add(link.from, link.read.value_or(link.to), OrderEdge::Kind::missed_it);
         break;
       case CausalReason::initial_value:
-        add(link.to, link.from, Tie::Kind::missed_it);
+        add(link.to, link.from, OrderEdge::Kind::missed_it);
         break;
     }
   }
@@ -262,9 +263,10 @@ std::string causal_headline(const Verdict& verdict, const NotCausal& evidence) {
 }
 
 // Those from the write that was missed on; what was before only says that it was the newer one.
-std::span<const Operation> since_missed(const NotCausal& evidence, const std::vector<Tie>& ties) {
+std::span<const Operation> since_missed(const NotCausal& evidence,
+                                        const std::vector<OrderEdge>& ties) {
   const std::span<const Operation> all = evidence.operations;
-  const auto missed = std::ranges::find(ties, Tie::Kind::missed_it, &Tie::kind);
+  const auto missed = std::ranges::find(ties, OrderEdge::Kind::missed_it, &OrderEdge::kind);
   if (missed == ties.end()) return all;
   const auto since = std::ranges::find(all, missed->from, &Operation::invoked_at);
   return all.subspan(static_cast<std::size_t>(since - all.begin()));
@@ -272,12 +274,12 @@ std::span<const Operation> since_missed(const NotCausal& evidence, const std::ve
 
 }  // namespace
 
-void tell_of(const NotCausal& evidence, const Verdict& verdict, const Report& report,
-             Chapter& chapter) {
+void explain_evidence(const NotCausal& evidence, const Verdict& verdict, const Report& report,
+                      Chapter& chapter) {
   chapter.headline = causal_headline(verdict, evidence);
-  chapter.pitfall = pitfall_of_causality();
+  chapter.likely_cause = likely_cause_of_causal_anomaly();
   chapter.operations = evidence.operations;
-  chapter.numbered = "#";
+  chapter.label_prefix = "#";
   const bool has_many_keys = std::ranges::any_of(evidence.operations, [&](const Operation& each) {
     return each.key != evidence.operations.front().key;
   });
@@ -288,25 +290,25 @@ void tell_of(const NotCausal& evidence, const Verdict& verdict, const Report& re
         fmt::format("{} (key {})", operation_words(operation), in_brief(*operation.key));
   }
   keep_first(max_reported, chapter.steps);
-  chapter.ties = ties_of(evidence);
-  chapter.certain = Reasoning(evidence).lines();
+  chapter.order_edges = ties_of(evidence);
+  chapter.why_invalid = Reasoning(evidence).lines();
   if (const std::optional<WentBack> back = went_back(evidence)) {
     chapter.impossible = back->read->invoked_at;
   } else {
-    chapter.certain.push_back({evidence.cycle.empty() ? baseless_words(evidence) + "."
-                               : quarrel_in(evidence)
-                                   ? "Each would have to replace the other, which no order allows."
-                                   : "So each would have to come before itself.",
-                               indices_of(evidence.operations)});
+    chapter.why_invalid.push_back(
+        {evidence.cycle.empty() ? baseless_words(evidence) + "."
+         : quarrel_in(evidence) ? "Each would have to replace the other, which no order allows."
+                                : "So each would have to come before itself.",
+         indices_of(evidence.operations)});
   }
   if (report.record != nullptr) {
-    chapter.in_force = active_faults(*report.record, since_missed(evidence, chapter.ties));
+    chapter.faults = active_faults(*report.record, since_missed(evidence, chapter.order_edges));
   }
-  Exhibit broken{"Guarantees violated"};
+  DetailSection broken{"Guarantees violated"};
   for (const std::string& reason : verdict.reasons) broken.items.emplace_back(reason);
-  chapter.exhibits.push_back(std::move(broken));
+  chapter.details.push_back(std::move(broken));
   if (evidence.operations.size() <= max_per_file) {
-    chapter.exhibits.push_back(drawn(drawn_contradiction(evidence)));
+    chapter.details.push_back(timeline_section(drawn_contradiction(evidence)));
   }
 }
 
@@ -346,7 +348,7 @@ std::string drawn_contradiction(const NotCausal& evidence) {
   if (evidence.operations.size() > max_per_file) return "";
   std::string head = "check " + evidence.promise;
   if (!evidence.initial.is_nil()) head += " initial=" + evidence.initial.to_string();
-  return drawn_case(head, evidence.operations);
+  return draw_test_case(head, evidence.operations);
 }
 
 }  // namespace faultrig

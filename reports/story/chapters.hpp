@@ -15,16 +15,16 @@
 namespace faultrig {
 
 // Each overload fills in `chapter` with the explanation of one kind of evidence.
-void tell_of(const NotLinearizable& evidence, const Verdict& verdict, const Report& report,
-             Chapter& chapter);
-void tell_of(const NotCausal& evidence, const Verdict& verdict, const Report& report,
-             Chapter& chapter);
-void tell_of(const NotIsolated& evidence, const Verdict& verdict, const Report& report,
-             Chapter& chapter);
-void tell_of(const BrokenBank& evidence, const Verdict& verdict, const Report& report,
-             Chapter& chapter);
-void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Report& report,
-             Chapter& chapter);
+void explain_evidence(const NotLinearizable& evidence, const Verdict& verdict, const Report& report,
+                      Chapter& chapter);
+void explain_evidence(const NotCausal& evidence, const Verdict& verdict, const Report& report,
+                      Chapter& chapter);
+void explain_evidence(const NotIsolated& evidence, const Verdict& verdict, const Report& report,
+                      Chapter& chapter);
+void explain_evidence(const BrokenBank& evidence, const Verdict& verdict, const Report& report,
+                      Chapter& chapter);
+void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
+                      const Report& report, Chapter& chapter);
 
 // Returns the event indices of the operations' invocations.
 std::vector<std::int64_t> indices_of(std::span<const Operation> operations);
@@ -32,11 +32,11 @@ std::vector<std::int64_t> indices_of(std::span<const Operation> operations);
 void keep_first(std::size_t most, std::vector<Sentence>& sentences);
 // Wraps a timeline drawing as a section of the report. If `drawing` is empty, the section says that
 // the values were too long.
-Exhibit drawn(std::string drawing, std::string sentence = {});
+DetailSection timeline_section(std::string drawing, std::string sentence = {});
 
 // Returns the summary of a valid run: "no anomalies found in 12 answered operations; updates
 // succeeded in 9 of 10 s."
-std::string clean_words(const Report& report);
+std::string valid_run_summary(const Report& report);
 // Returns a one-sentence definition of a consistency model or check; empty if there is none.
 std::string describe_guarantee(std::string_view promise);
 // The mistakes of a client that could make a correct system show an anomaly.
@@ -44,13 +44,13 @@ struct ClientCauses {
   bool misreported_failure = true;  // an operation took effect although it was reported as failed
   bool retry = true;                // a request was sent again without a record
 };
-ClientCauses causes_of(Shape shape);
-ClientCauses causes_of(const Verdict& verdict);
+ClientCauses client_causes_of(Shape shape);
+ClientCauses client_causes_of(const Verdict& verdict);
 
 // Returns the ways in which an anomaly on `key` could be a false alarm, each with whether it
 // applies to this run. Without a key, all operations count. Cost: linear.
-std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key,
-                                     ClientCauses causes);
+std::vector<FalseAlarm> possible_false_alarms(const Report& report, const std::optional<Value>& key,
+                                              ClientCauses causes);
 
 // Describes what is wrong with a bank read, such as its total or "account 3 holds -2". verdict.json
 // uses the same text.

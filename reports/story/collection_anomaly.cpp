@@ -37,13 +37,13 @@ std::string answer_words(const Value& output) {
 
 std::string invoking(const Operation& operation) {
   const std::string argument = operation.input.is_nil() ? "" : " " + value_words(operation.input);
-  return asking(operation, "invoked " + operation.f + argument);
+  return describe_invocation(operation, "invoked " + operation.f + argument);
 }
 
 class CollectionRecogniser {
  public:
   CollectionRecogniser(const NotLinearizable& evidence, std::span<const Operation> operations)
-      : evidence_(evidence), object_(object_words(evidence)) {
+      : evidence_(evidence), object_(describe_object(evidence)) {
     for (const Operation& operation : operations) {
       if (operation.key == evidence.key) all_.push_back(&operation);
     }
@@ -158,14 +158,14 @@ class CollectionRecogniser {
     const auto happened = [](const Operation* each) { return each->outcome != Outcome::fail; };
     if (inserters.begin() != in_time) {
       return report(Shape::failed_write, "An operation that was reported as failed took effect",
-                    {fate_of(*inserters.front()), answer_of(witness)}, witness);
+                    {outcome_sentence(*inserters.front()), answer_of(witness)}, witness);
     }
     const auto later = std::find_if(in_time, inserters.end(), happened);
     if (later != inserters.end()) {
       return report(Shape::future_value, "An element from the future",
                     {answer_of(witness),
                      {fmt::format("The first {} of {} was not invoked until later{}.", (*later)->f,
-                                  what, when_asked(**later)),
+                                  what, invocation_time_text(**later)),
                       {(*later)->invoked_at}}},
                     witness);
     }
@@ -216,9 +216,10 @@ class CollectionRecogniser {
       for (const Operation* witness : core_) {
         if (has_looked_enough()) return false;
         if (!comes_before(*removal, *witness) || !shows(*witness, removal->input)) continue;
-        return report(Shape::came_back, "A removed element reappeared",
-                      {fate_of(*removal), answer_of(*witness), "No client had inserted it again."},
-                      *witness);
+        return report(
+            Shape::came_back, "A removed element reappeared",
+            {outcome_sentence(*removal), answer_of(*witness), "No client had inserted it again."},
+            *witness);
       }
     }
     return false;
@@ -233,8 +234,8 @@ class CollectionRecogniser {
         if (!comes_before(*insertion, *witness) || !denies(*witness, element)) continue;
         if (may_be_taken(element, *witness)) continue;
         std::vector<Sentence> sentences = {
-            fate_of(*insertion),
-            {fmt::format("{}, {}, without {}.", capital(later_words(*insertion, *witness)),
+            outcome_sentence(*insertion),
+            {fmt::format("{}, {}, without {}.", capital(describe_gap(*insertion, *witness)),
                          told(*witness), value_words(element)),
              {witness->invoked_at}}};
         const bool is_seen_again = std::any_of(all_.begin(), all_.end(), [&](const Operation* op) {
@@ -259,7 +260,7 @@ class CollectionRecogniser {
         if (!inserts(*insertion) || !comes_before(*insertion, *witness)) continue;
         if (may_be_taken(insertion->input, *witness)) continue;
         return report(Shape::said_empty, "An empty result from a collection that was not empty",
-                      {fate_of(*insertion), answer_of(*witness),
+                      {outcome_sentence(*insertion), answer_of(*witness),
                        fmt::format("No operation can have removed {} before that.",
                                    value_words(insertion->input))},
                       *witness);
@@ -279,7 +280,7 @@ class CollectionRecogniser {
           if (!takes_out(*removal) || !shows(*removal, second->input)) continue;
           if (may_be_taken(first->input, *removal)) continue;
           return report(Shape::overtaken, "A later element was dequeued before an earlier one",
-                        {fate_of(*first),
+                        {outcome_sentence(*first),
                          {fmt::format("After that, {}.", invoking(*second)), {second->invoked_at}},
                          {fmt::format("{}, while {} was still in the queue.",
                                       capital(told(*removal)), value_words(first->input)),
@@ -321,8 +322,8 @@ class CollectionRecogniser {
     const Operations& second = inserters_of(before);
     if (first.size() == 1 && second.size() == 1 && comes_before(*first.front(), *second.front())) {
       return report(Shape::wrong_order, "Two elements in an impossible order",
-                    {fate_of(*first.front()),
-                     fate_of(*second.front()),
+                    {outcome_sentence(*first.front()),
+                     outcome_sentence(*second.front()),
                      {fmt::format("Yet {} comes before {}: {}.", value_words(before),
                                   value_words(after), told(witness)),
                       {witness.invoked_at}}},
@@ -384,8 +385,8 @@ bool is_collection(const std::string& model) {
 
 }  // namespace
 
-Anomaly recognise_in_collection(const NotLinearizable& evidence,
-                                std::span<const Operation> operations) {
+Anomaly classify_collection_anomaly(const NotLinearizable& evidence,
+                                    std::span<const Operation> operations) {
   if (!is_collection(evidence.model)) return {};
   return CollectionRecogniser(evidence, operations).recognise();
 }

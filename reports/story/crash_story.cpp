@@ -105,24 +105,24 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
     chapter.steps.emplace_back("Also, " + crash_summary(other));
     const std::vector<std::string> lines = excerpt_of(other);
     if (lines.empty()) continue;
-    chapter.exhibits.push_back(
+    chapter.details.push_back(
         {crash_summary(other), {}, {}, {}, fmt::format("    {}\n", fmt::join(lines, "\n    "))});
   }
   Operation moment;
   moment.invoke_time = first.at - fault_aftermath;
   moment.complete_time = first.at;
   moment.node = first.node;
-  chapter.in_force = active_faults(record, std::span(&moment, 1));
+  chapter.faults = active_faults(record, std::span(&moment, 1));
   const bool is_service = std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
     return node.name == first.node && !node.service.empty();
   });
   if (has_exited && is_service && !suggests_programming_error(first.message) &&
       strings::contains(strings::lower_case(first.message), "conn")) {
-    chapter.helps.emplace_back(
+    chapter.suggestions.emplace_back(
         "If this service is meant to exit when it loses a connection, add the message to "
         "`crashes.allow_patterns`.");
   }
-  chapter.doubts = {
+  chapter.false_alarms = {
       has_exited
           ? FalseAlarm{"A deliberate exit",
                        "if the system is meant to stop this way, allow it with "
@@ -173,7 +173,7 @@ void explain_threads(const RunRecord& record, const NodeName& subject, Chapter& 
   chapter.excerpt.insert(chapter.excerpt.begin(), lines.begin(), lines.end());
   for (const NodeRecord& node : record.nodes) {
     if (node.threads.empty()) continue;
-    chapter.exhibits.push_back(
+    chapter.details.push_back(
         {"Threads of " + node.name,
          {},
          {},

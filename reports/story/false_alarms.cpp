@@ -33,7 +33,7 @@ std::string describe_failed_writes(const UnacknowledgedWrites& counts, const std
 
 }  // namespace
 
-ClientCauses causes_of(Shape shape) {
+ClientCauses client_causes_of(Shape shape) {
   switch (shape) {
     case Shape::phantom_value:
     case Shape::future_value:
@@ -50,7 +50,7 @@ ClientCauses causes_of(Shape shape) {
   }
 }
 
-ClientCauses causes_of(const Verdict& verdict) {
+ClientCauses client_causes_of(const Verdict& verdict) {
   if (const auto* const causal = std::get_if<NotCausal>(&verdict.evidence)) {
     return {causal->pattern == "AbortedRead", causal->pattern != "ThinAirRead"};
   }
@@ -76,8 +76,8 @@ ClientCauses causes_of(const Verdict& verdict) {
   return {};
 }
 
-std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key,
-                                     ClientCauses causes) {
+std::vector<FalseAlarm> possible_false_alarms(const Report& report, const std::optional<Value>& key,
+                                              ClientCauses causes) {
   const std::string where = key ? " on key " + value_words(*key) : "";
   const UnacknowledgedWrites counts = count_unacknowledged(report, key);
   std::vector<FalseAlarm> alarms;

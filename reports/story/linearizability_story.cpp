@@ -68,8 +68,8 @@ std::optional<SuspectPeriod> period_before(const Operation* culprit,
   return period;
 }
 
-Exhibit where_it_stuck(const NotLinearizable& evidence) {
-  Exhibit stuck{"Where the search gets stuck"};
+DetailSection where_it_stuck(const NotLinearizable& evidence) {
+  DetailSection stuck{"Where the search gets stuck"};
   stuck.sentence = fmt::format(
       "The longest legal order found has {} of {}{}. None of these can come next:",
       evidence.prefix.size(), counted(static_cast<std::uint64_t>(evidence.operations), "operation"),
@@ -103,8 +103,8 @@ bool has_failed_source(const Operation& seen, const Report& report) {
 
 }  // namespace
 
-void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const Report& report,
-             Chapter& chapter) {
+void explain_evidence(const NotLinearizable& evidence, const Verdict& /*verdict*/,
+                      const Report& report, Chapter& chapter) {
   const Anomaly anomaly = recognise(evidence, report.operations);
   const bool has_proof = !anomaly.proof.empty();
   NotLinearizable shown_core;
@@ -116,27 +116,27 @@ void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const 
   const Operation* culprit = anomaly.culprit ? &*anomaly.culprit : nullptr;
   chapter.headline = headline(anomaly, evidence);
   chapter.steps = anomaly.sentences;
-  chapter.certain = {{why_impossible(shown_core), indices_of(core)}};
-  chapter.pitfall = pitfall_of(anomaly.shape);
+  chapter.why_invalid = {{why_impossible(shown_core), indices_of(core)}};
+  chapter.likely_cause = likely_cause_of(anomaly.shape);
   chapter.operations = core;
-  chapter.operations_too = told_beside(core, chapter.steps, report.operations);
+  chapter.context_operations = told_beside(core, chapter.steps, report.operations);
   if (culprit != nullptr) chapter.impossible = culprit->invoked_at;
   if (report.record != nullptr) {
     const bool is_unexplained = anomaly.shape == Shape::unexplained;
-    chapter.in_force = active_faults(
+    chapter.faults = active_faults(
         *report.record, is_unexplained ? operations_near_failure(evidence) : std::span(core),
         period_before(culprit, core, report.operations), culprit);
   }
-  ClientCauses causes = causes_of(anomaly.shape);
+  ClientCauses causes = client_causes_of(anomaly.shape);
   causes.misreported_failure =
       causes.misreported_failure || (culprit != nullptr && has_failed_source(*culprit, report));
-  chapter.doubts = doubts_about(report, evidence.key, causes);
-  chapter.exhibits.push_back(drawn(
+  chapter.false_alarms = possible_false_alarms(report, evidence.key, causes);
+  chapter.details.push_back(timeline_section(
       drawn_core(shown_core), evidence.core_is_projected
                                   ? "Read results show only the relevant elements. Omitting an "
                                     "element from every operation cannot create a violation."
                                   : ""));
-  if (!evidence.refused.empty()) chapter.exhibits.push_back(where_it_stuck(evidence));
+  if (!evidence.refused.empty()) chapter.details.push_back(where_it_stuck(evidence));
 }
 
 std::string drawn_core(const NotLinearizable& evidence) {
@@ -144,7 +144,7 @@ std::string drawn_core(const NotLinearizable& evidence) {
   for (Operation& operation : core) operation.key.reset();  // there is only one
   std::string head = "check linearizable model=" + evidence.model;
   if (!evidence.initial.is_nil()) head += " initial=" + evidence.initial.to_string();
-  return drawn_case(head, std::move(core));
+  return draw_test_case(head, std::move(core));
 }
 
 }  // namespace faultrig

@@ -135,7 +135,7 @@ bool repeats_one_item(std::span<const Operation> operations) {
 bool returns_many_unsent_items(std::span<const Operation> operations) {
   std::set<Value> sent = {Value()};
   for (const Operation& one : operations) {
-    const bool has_left = error_word(one.error.value_or("")) != "not-sent";
+    const bool has_left = error_prefix(one.error.value_or("")) != "not-sent";
     if (one.f == "enqueue" && has_left) sent.insert(one.input);
   }
   return std::ranges::count_if(operations, [&](const Operation& one) {
@@ -176,7 +176,7 @@ bool accepts_every_cas(std::span<const Operation> operations) {
   for (const Operation& operation : operations) {
     if (operation.f != "cas") continue;
     const std::string error = operation.error.value_or("");
-    if (error_word(error) == "precondition-failed" || http_status_in(error) / 100 == 2)
+    if (error_prefix(error) == "precondition-failed" || http_status_in(error) / 100 == 2)
       return false;
     accepted += operation.outcome == Outcome::ok ? 1 : 0;
   }

@@ -151,15 +151,15 @@ std::string operation_words(const Operation& operation) {
   return text;
 }
 
-std::string when_asked(const Operation& operation) {
+std::string invocation_time_text(const Operation& operation) {
   return when_and_where(operation, operation.invoke_time, invocation_place(operation));
 }
 
-std::string when_answered(const Operation& operation) {
+std::string completion_time_text(const Operation& operation) {
   return when_and_where(operation, ended_at(operation), completion_place(operation));
 }
 
-std::string later_words(const Operation& before, const Operation& after) {
+std::string describe_gap(const Operation& before, const Operation& after) {
   const Time gap = after.invoke_time - ended_at(before);
   const bool is_shown =
       has_times(before) && has_times(after) && gap >= std::chrono::milliseconds(1);
@@ -171,12 +171,14 @@ bool is_cas_mismatch(const Operation& operation) {
          operation.output == Value(false);
 }
 
-Sentence fate_of(const Operation& operation) {
+Sentence outcome_sentence(const Operation& operation) {
   const std::vector<std::int64_t> itself = {operation.invoked_at};
   const bool is_done = operation.outcome == Outcome::ok;
   if (is_done && only_reads(operation)) {
-    return {capital(asking(operation, "read " + value_words(operation.output), "from")) + ".",
-            itself};
+    return {
+        capital(describe_invocation(operation, "read " + value_words(operation.output), "from")) +
+            ".",
+        itself};
   }
   Operation asked = operation;  // what was asked for, whatever came of it
   asked.outcome = Outcome::ok;
@@ -185,9 +187,10 @@ Sentence fate_of(const Operation& operation) {
   const std::string process = "process " + shown(process_name(operation), longest_name);
   const std::string node = shown(operation.node, longest_name);
   if (operation.outcome == Outcome::info) {
-    return {fmt::format("{} was sent{}{} by {}, and its outcome is unknown.", what,
-                        node.empty() ? "" : " to " + node, when_asked(operation), process),
-            itself};
+    return {
+        fmt::format("{} was sent{}{} by {}, and its outcome is unknown.", what,
+                    node.empty() ? "" : " to " + node, invocation_time_text(operation), process),
+        itself};
   }
   const std::string error =
       operation.error ? fmt::format(": {}", shown(*operation.error)) : std::string();
@@ -202,14 +205,16 @@ Sentence fate_of(const Operation& operation) {
           itself};
 }
 
-std::string asking(const Operation& operation, const std::string& action,
-                   const std::string& preposition) {
+std::string describe_invocation(const Operation& operation, const std::string& action,
+                                const std::string& preposition) {
   const std::string node = shown(operation.node, longest_name);
   return fmt::format("process {} {}{}{}", shown(process_name(operation), longest_name), action,
-                     node.empty() ? "" : " " + preposition + " " + node, when_asked(operation));
+                     node.empty() ? "" : " " + preposition + " " + node,
+                     invocation_time_text(operation));
 }
 
-std::string table_of(std::span<const Operation> operations, std::string_view numbered) {
+std::string format_operations_table(std::span<const Operation> operations,
+                                    std::string_view numbered) {
   constexpr std::size_t most = 60;
   if (operations.empty()) return "";
   std::vector<const Operation*> ordered;
@@ -239,7 +244,7 @@ std::string table_of(std::span<const Operation> operations, std::string_view num
   return text;
 }
 
-std::string drawn_case(const std::string& head, std::vector<Operation> operations) {
+std::string draw_test_case(const std::string& head, std::vector<Operation> operations) {
   if (is_too_long(operations)) return "";
   const std::string comments = number_anew(operations);
   return head + "\n" + comments + draw_timeline(operations) + "----\ninvalid\n";

@@ -38,28 +38,29 @@ std::string operation_words(const Operation& operation);
 
 // These format the time and file position of the invocation and the completion: " at 3.912 s (event
 // 7)", " (line 12)".
-std::string when_asked(const Operation& operation);
-std::string when_answered(const Operation& operation);
+std::string invocation_time_text(const Operation& operation);
+std::string completion_time_text(const Operation& operation);
 // Formats the gap between the completion of `before` and the invocation of `after`: "0.213 s
 // later", or "after that" without times.
-std::string later_words(const Operation& before, const Operation& after);
+std::string describe_gap(const Operation& before, const Operation& after);
 
 // Describes an operation and its outcome: "Write 41 was acknowledged by n4 at 3.912 s (process 3,
 // event 7).", or "Process 7 read 38 from n2 at 4.125 s (event 8)."
-Sentence fate_of(const Operation& operation);
+Sentence outcome_sentence(const Operation& operation);
 // Returns "process 7 <action> on n2 at 4.125 s (event 8)", with the time of the invocation.
-std::string asking(const Operation& operation, const std::string& action,
-                   const std::string& preposition = "on");
+std::string describe_invocation(const Operation& operation, const std::string& action,
+                                const std::string& preposition = "on");
 
 // Returns a text table of the operations in order of invocation: position in the file, times,
 // process, node if known, key if there are several, and action. `numbered` is a prefix for row
 // labels, such as "T" for T1, T2 ... A long table is truncated.
-std::string table_of(std::span<const Operation> operations, std::string_view numbered = {});
+std::string format_operations_table(std::span<const Operation> operations,
+                                    std::string_view numbered = {});
 
 // Draws operations as a case that can be pasted into a test file: the line `head`, a timeline, and
 // the expectation `invalid`. Processes with names, or with numbers that are not the file's, are
 // renumbered and identified in comments. Returns an empty string if long values would make the
 // drawing unreadable, as it grows with values times processes.
-std::string drawn_case(const std::string& head, std::vector<Operation> operations);
+std::string draw_test_case(const std::string& head, std::vector<Operation> operations);
 
 }  // namespace faultrig

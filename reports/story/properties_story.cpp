@@ -47,13 +47,13 @@ std::vector<Operation> operations_of(const Finding& finding) {
 
 // A read has only the element concerned left: it was shown, or it was not.
 Sentence fate_of_element(const Operation& operation) {
-  if (operation.f != "read" || !operation.output.is_list()) return fate_of(operation);
+  if (operation.f != "read" || !operation.output.is_list()) return outcome_sentence(operation);
   const bool is_final = operation.input == Value("final");
-  return {
-      fmt::format("{} and {} it.",
-                  capital((is_final ? "in the end " : "") + asking(operation, "invoked a read")),
-                  operation.output.as_list().empty() ? "did not see" : "saw"),
-      {operation.invoked_at}};
+  return {fmt::format("{} and {} it.",
+                      capital((is_final ? "in the end " : "") +
+                              describe_invocation(operation, "invoked a read")),
+                      operation.output.as_list().empty() ? "did not see" : "saw"),
+          {operation.invoked_at}};
 }
 
 void explain_loss(const Finding& finding, Chapter& chapter) {
@@ -106,9 +106,9 @@ void explain_deletions(const Finding& finding, const Report& report, Chapter& ch
   chapter.steps.push_back(
       {fmt::format("After it was added, the whole key was deleted {}, first when {}.",
                    count == 1 ? "once" : fmt::format("{} times", count),
-                   asking(*first, "invoked a delete")),
+                   describe_invocation(*first, "invoked a delete")),
        {first->invoked_at}});
-  chapter.operations_too.push_back(*first);
+  chapter.context_operations.push_back(*first);
 }
 
 // "lost: key 17, 7 was acknowledged and never came out"
@@ -198,7 +198,7 @@ void draw(const BrokenProperties& evidence, const Report& report, Chapter& chapt
 }
 
 // The other findings, a few of each property, and the first as a drawing.
-void exhibit(const BrokenProperties& evidence, std::vector<Exhibit>& exhibits) {
+void exhibit(const BrokenProperties& evidence, std::vector<DetailSection>& exhibits) {
   std::uint64_t all = 0;
   for (const auto& [property, count] : evidence.counts) all += count;
   std::map<std::string, std::size_t> told = {{evidence.findings.front().property, 1}};
@@ -214,7 +214,7 @@ void exhibit(const BrokenProperties& evidence, std::vector<Exhibit>& exhibits) {
   const char* remark =
       evidence.reads_are_projected ? "Read results show only the relevant element." : "";
   if (!evidence.stands_alone_for.empty()) {
-    exhibits.push_back(drawn(drawn_finding(evidence), remark));
+    exhibits.push_back(timeline_section(drawn_finding(evidence), remark));
   }
 }
 
@@ -228,9 +228,9 @@ void note_unstated_convergence(const Verdict& verdict, const Finding& finding,
       record.simulation || plan.convergence.count() > 0) {
     return;
   }
-  chapter.doubts.push_back(
+  chapter.false_alarms.push_back(
       {"Time", "only if the replicas need longer to agree than the final reads waited."});
-  chapter.helps.emplace_back(
+  chapter.suggestions.emplace_back(
       "If the replicas may take longer to agree, state that under [convergence].");
 }
 
@@ -271,7 +271,7 @@ void explain_skewed_write(const Finding& finding, const RunRecord& record, Chapt
   const Duration gap = updates.back()->invoke_time - ended_at(*updates.front());
   if (std::chrono::milliseconds(lead_ms) <= gap) return;
   std::ranges::move(skews, std::back_inserter(chapter.steps));
-  chapter.pitfall = fmt::format(
+  chapter.likely_cause = fmt::format(
       "By the wall clocks, {} came after {}. A store that keeps the update with the latest "
       "timestamp then discards the newer one.",
       name_of(*updates.front()), name_of(*updates.back()));
@@ -283,14 +283,14 @@ std::string drawn_finding(const BrokenProperties& evidence) {
   if (evidence.stands_alone_for.empty() || evidence.findings.empty()) return "";
   std::vector<Operation> operations = evidence.findings.front().operations;
   for (Operation& operation : operations) operation.key.reset();  // there is only one
-  return drawn_case("check " + evidence.stands_alone_for, std::move(operations));
+  return draw_test_case("check " + evidence.stands_alone_for, std::move(operations));
 }
 
-void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Report& report,
-             Chapter& chapter) {
+void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
+                      const Report& report, Chapter& chapter) {
   const Finding& first = evidence.findings.front();
   chapter.headline = headline_of(verdict, evidence);
-  chapter.pitfall = pitfall_of(evidence, verdict.checker);
+  chapter.likely_cause = likely_cause_of(evidence, verdict.checker);
   chapter.operations = operations_of(first);
   const bool tells_loss = first.property == "lost" && evidence.reads_are_projected;
   if (tells_loss && !first.operations.empty() && has_times(first.operations.front())) {
@@ -301,7 +301,7 @@ void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Rep
     std::ranges::copy(indices_of(finding.operations), std::back_inserter(chapter.others));
     if (std::ranges::count(told, finding.property) > 0) continue;
     if (!told.empty()) {
-      std::ranges::copy(finding.operations, std::back_inserter(chapter.operations_too));
+      std::ranges::copy(finding.operations, std::back_inserter(chapter.context_operations));
     }
     told.push_back(finding.property);
     if (finding.property == "lost" && evidence.reads_are_projected) {
@@ -314,27 +314,27 @@ void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Rep
       if (finding.property == "disagreement") explain_deletions(finding, report, chapter);
     }
   }
-  chapter.certain = {why_certain(evidence)};
+  chapter.why_invalid = {why_certain(evidence)};
   if (evidence.reads_are_projected && evidence.stands_alone_for.empty()) {
-    chapter.certain.emplace_back("Read results show only the relevant element.");
+    chapter.why_invalid.emplace_back("Read results show only the relevant element.");
   }
   if (report.record != nullptr) {
-    chapter.in_force = active_faults(*report.record, first.operations,
-                                     period_of_loss(evidence, report.operations));
+    chapter.faults = active_faults(*report.record, first.operations,
+                                   period_of_loss(evidence, report.operations));
   }
-  chapter.doubts = doubts_about(report, first.key, causes_of(verdict));
+  chapter.false_alarms = possible_false_alarms(report, first.key, client_causes_of(verdict));
   if (report.record != nullptr) {
     explain_skewed_write(first, *report.record, chapter);
     note_unstated_convergence(verdict, first, *report.record, chapter);
   }
   draw(evidence, report, chapter);
   // What was seen inside the nodes of a simulation stands before what clients saw of it.
-  Exhibit inside{"The internal state of the nodes"};
+  DetailSection inside{"The internal state of the nodes"};
   for (std::size_t i = evidence.counts.size(); i < verdict.reasons.size(); ++i) {
     inside.items.emplace_back(verdict.reasons[i - evidence.counts.size()]);
   }
-  if (!inside.items.empty()) chapter.exhibits.push_back(std::move(inside));
-  exhibit(evidence, chapter.exhibits);
+  if (!inside.items.empty()) chapter.details.push_back(std::move(inside));
+  exhibit(evidence, chapter.details);
 }
 
 }  // namespace faultrig

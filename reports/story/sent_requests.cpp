@@ -35,8 +35,9 @@ std::vector<QuotedRequest> quoted_requests(const Report& report, const Chapter& 
   std::vector<QuotedRequest> quoted;
   for (std::size_t i = 0; i < std::min(chapter.operations.size(), max_quoted_operations); ++i) {
     const Operation& operation = chapter.operations[i];
-    std::string sender = chapter.numbered.empty() ? "process " + process_name(operation)
-                                                  : fmt::format("{}{}", chapter.numbered, i + 1);
+    std::string sender = chapter.label_prefix.empty()
+                             ? "process " + process_name(operation)
+                             : fmt::format("{}{}", chapter.label_prefix, i + 1);
     if (report.record != nullptr && report.record->nodes.size() > 1)
       sender += " on " + operation.node;
     for (SentRequest& sent : report.transcript->requests_of(operation.invoked_at)) {

@@ -99,10 +99,10 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
   }
   chapter.steps = std::move(steps);
   chapter.when = "at " + seconds(broken.at);
-  chapter.pitfall = pitfall_of(broken);
+  chapter.likely_cause = likely_cause_of(broken);
   const bool is_before_faults = record.faults.empty() || record.faults.front().started > broken.at;
   if (broken.property == "election-safety" && is_before_faults && !record.simulation) {
-    chapter.pitfall =
+    chapter.likely_cause =
         "No fault had been injected yet. Check that only a leader logs what `[roles]` looks for, "
         "and that an election needs a majority.";
   }
@@ -117,34 +117,34 @@ void explain_broken_rule(const Report& report, Chapter& chapter) {
   const auto& events = record.broken_invariants.front().events;
   const SuspectPeriod period{events.empty() ? moment.invoke_time : events.front().at,
                              moment.invoke_time};
-  chapter.in_force = active_faults(record, std::span(&moment, 1),
-                                   events.empty() ? std::nullopt : std::optional(period));
+  chapter.faults = active_faults(record, std::span(&moment, 1),
+                                 events.empty() ? std::nullopt : std::optional(period));
   // A rule that is checked when the run ends is about what came before, so that moment says little.
-  if (chapter.in_force->empty() && record.main_ended && moment.invoke_time >= *record.main_ended) {
-    chapter.in_force.reset();
-    Exhibit faults{"Faults injected before that"};
+  if (chapter.faults->empty() && record.main_ended && moment.invoke_time >= *record.main_ended) {
+    chapter.faults.reset();
+    DetailSection faults{"Faults injected before that"};
     for (const ActiveFault& fault : faults_before(record, moment.invoke_time, moment.node)) {
-      faults.items.emplace_back(fault.words);
+      faults.items.emplace_back(fault.description);
     }
     keep_first(max_reasons, faults.items);
-    if (!faults.items.empty()) chapter.exhibits.push_back(std::move(faults));
+    if (!faults.items.empty()) chapter.details.push_back(std::move(faults));
   }
   // A node that has just been restarted has no active fault.
-  if (chapter.in_force && chapter.in_force->empty() && !record.simulation) {
+  if (chapter.faults && chapter.faults->empty() && !record.simulation) {
     ActiveFaults earlier = faults_before(record, moment.invoke_time, moment.node);
     chapter.are_faults_earlier = !earlier.empty();
-    chapter.in_force = std::move(earlier);
+    chapter.faults = std::move(earlier);
   }
-  chapter.certain.emplace_back(
+  chapter.why_invalid.emplace_back(
       "This was observed in the nodes themselves, so it does not depend on any client's responses, "
       "clock or error codes.");
-  chapter.doubts = {{"The rule", "only if this system does not guarantee it."}};
+  chapter.false_alarms = {{"The rule", "only if this system does not guarantee it."}};
   constexpr std::string_view role_checks[] = {"election-safety", "monotonic-term",
                                               "single-vote",     "durable-term",
                                               "durable-vote",    "state-machine-safety"};
   if (record.plan.has_own_manifest() && !record.simulation &&
       strings::is_among(record.broken_invariants.front().property, role_checks)) {
-    chapter.helps.emplace_back(
+    chapter.suggestions.emplace_back(
         "This rests on [roles] in the manifest. If the quoted lines do not both give the node's "
         "own current state, correct the pattern or command there.");
   }
@@ -161,13 +161,14 @@ void explain_disagreement(const Report& report, Chapter& chapter) {
   chapter.steps = {
       fmt::format("{}: the last fault was healed.", seconds(convergence.begun)),
       fmt::format("{}: {}.", seconds(end), shown(convergence.disagreement, max_reason_size))};
-  chapter.certain.emplace_back(
+  chapter.why_invalid.emplace_back(
       "The nodes' state was inspected directly, after all faults were healed and the time limit "
       "had passed.");
-  chapter.doubts = {{"Time", fmt::format("only if this system may take longer than {} to agree.",
-                                         seconds(convergence.within))}};
+  chapter.false_alarms = {
+      {"Time", fmt::format("only if this system may take longer than {} to agree.",
+                           seconds(convergence.within))}};
   const Operation healing = placeholder_at(convergence.begun);
-  chapter.in_force = active_faults(*report.record, std::span(&healing, 1));
+  chapter.faults = active_faults(*report.record, std::span(&healing, 1));
 }
 
 // Returns the invocation time of the last request that the node answered, even with an error.
@@ -193,16 +194,17 @@ void explain_failed_recovery(const Report& report, Chapter& chapter) {
                                                     last_answered(report.operations, subject->name))
                                     : faults_before(record, Time::max(), "");
   chapter.are_faults_earlier = true;
-  if (!faults.empty()) chapter.in_force = std::move(faults);
-  chapter.doubts = {
+  if (!faults.empty()) chapter.faults = std::move(faults);
+  chapter.false_alarms = {
       {"Time", "if this system may take longer, raise `recovery.within` in its manifest."}};
   if (chapter.checker == checks::recovery) {
-    chapter.doubts.push_back({"An operator",
-                              "if the system needs manual recovery after losing its quorum, set "
-                              "`recovery.needs_operator = true`."});
+    chapter.false_alarms.push_back(
+        {"An operator",
+         "if the system needs manual recovery after losing its quorum, set "
+         "`recovery.needs_operator = true`."});
   }
   if (chapter.checker == checks::catch_up && record.plan.has_own_manifest() && !record.simulation) {
-    chapter.helps.emplace_back(
+    chapter.suggestions.emplace_back(
         "This rests on [catch_up] in the manifest, which must give the same number on all replicas "
         "that have the same data. If replicas may take longer, raise `recovery.within`.");
   }
@@ -221,15 +223,15 @@ void explain_stall(const RunRecord& record, Chapter& chapter) {
   if (!record.progress) return;
   Operation stall = placeholder_at(record.progress->begun);
   stall.complete_time = record.progress->begun + record.progress->within;
-  chapter.in_force = active_faults(record, std::span(&stall, 1));
-  chapter.doubts = {
+  chapter.faults = active_faults(record, std::span(&stall, 1));
+  chapter.false_alarms = {
       {"Time", "if this system may take longer, raise `progress.within` in its manifest."}};
   explain_threads(record, "", chapter);
 }
 
 // Explains a run that tested too little, and suggests how to test more.
-void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& report,
-             Chapter& chapter) {
+void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const Report& report,
+                      Chapter& chapter) {
   add_reasons_as_steps(verdict.reasons.empty() ? evidence.gaps : verdict.reasons, chapter);
   if (report.record == nullptr || !report.record->environment_error.empty()) return;
   const bool lacks_faults = verdict.why.cause == UnknownCause::fault_missed ||
@@ -238,10 +240,11 @@ void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& r
   if (verdict.why == WhyUnknown{UnknownCause::nothing_shown, unchecked_subject}) return;
   if (verdict.checker == checks::activity && report.record->faults.empty() &&
       report.record->plan.has_own_manifest()) {
-    chapter.helps.emplace_back("No fault was injected, so check the requests with faultrig try.");
+    chapter.suggestions.emplace_back(
+        "No fault was injected, so check the requests with faultrig try.");
     if (strings::contains(advice_on_failures(report.operations), "--faults")) return;
   }
-  chapter.helps.emplace_back(
+  chapter.suggestions.emplace_back(
       verdict.checker == checks::activity
           ? advice_on_failures(report.operations)
           : "A longer run (--duration) gives faults time to take effect. Use --faults to leave out "
@@ -250,8 +253,8 @@ void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& r
 
 // Explains a verdict without evidence from the history: a check of the nodes themselves, or an
 // undecided check.
-void tell_of(const std::monostate&, const Verdict& verdict, const Report& report,
-             Chapter& chapter) {
+void explain_evidence(const std::monostate&, const Verdict& verdict, const Report& report,
+                      Chapter& chapter) {
   const RunRecord* record = report.record;
   const bool is_invalid_run = record != nullptr && verdict.validity == Validity::invalid;
   if (is_invalid_run && verdict.checker == checks::convergence && record->convergence) {
@@ -275,7 +278,8 @@ void tell_of(const std::monostate&, const Verdict& verdict, const Report& report
   }
 }
 
-void tell_of(const Linearization&, const Verdict& verdict, const Report&, Chapter& chapter) {
+void explain_evidence(const Linearization&, const Verdict& verdict, const Report&,
+                      Chapter& chapter) {
   add_reasons_as_steps(verdict.reasons, chapter);
 }
 
@@ -302,18 +306,18 @@ Chapter build_chapter(const Report& report, const Verdict& verdict) {
   Chapter chapter;
   chapter.checker = verdict.checker;
   chapter.validity = verdict.validity;
-  chapter.promise = describe_guarantee(verdict.checker);
-  std::visit([&](const auto& evidence) { tell_of(evidence, verdict, report, chapter); },
+  chapter.guarantee = describe_guarantee(verdict.checker);
+  std::visit([&](const auto& evidence) { explain_evidence(evidence, verdict, report, chapter); },
              verdict.evidence);
   std::ranges::stable_sort(chapter.operations, {}, &Operation::invoked_at);
   if (chapter.when.empty()) chapter.when = violation_time_text(chapter);
   if (report.record == nullptr || report.record->faults.empty()) {
-    chapter.in_force.reset();
-  } else if (!chapter.in_force && !chapter.operations.empty()) {
-    chapter.in_force = active_faults(*report.record, chapter.operations);
+    chapter.faults.reset();
+  } else if (!chapter.faults && !chapter.operations.empty()) {
+    chapter.faults = active_faults(*report.record, chapter.operations);
   }
-  if (chapter.doubts.empty() && !chapter.operations.empty()) {
-    chapter.doubts = doubts_about(report, std::nullopt, causes_of(verdict));
+  if (chapter.false_alarms.empty() && !chapter.operations.empty()) {
+    chapter.false_alarms = possible_false_alarms(report, std::nullopt, client_causes_of(verdict));
   }
   if (report.record != nullptr) {
     Time until = chapter.operations.empty() ? Time::max() : Time{};
@@ -326,19 +330,19 @@ Chapter build_chapter(const Report& report, const Verdict& verdict) {
       if (is_write && operation.outcome == Outcome::ok)
         from = std::max(from, operation.invoke_time);
     }
-    chapter.pitfall = pitfall_in_run(chapter.pitfall, *report.record, from, until);
+    chapter.likely_cause = likely_cause_in_run(chapter.likely_cause, *report.record, from, until);
   }
   explain_for_application(report, verdict, chapter);
   if (std::string cause = possible_template_mistake(report, verdict); !cause.empty()) {
-    chapter.pitfall = std::move(cause);
+    chapter.likely_cause = std::move(cause);
   }
   // If too few operations succeeded, list their errors.
   if (verdict.checker == checks::activity && verdict.validity == Validity::unknown) {
-    Exhibit errors{"Why operations failed or had an unknown outcome"};
+    DetailSection errors{"Why operations failed or had an unknown outcome"};
     for (const std::string& error : frequent_errors(report.operations)) {
       errors.items.emplace_back(error);
     }
-    if (!errors.items.empty()) chapter.exhibits.push_back(std::move(errors));
+    if (!errors.items.empty()) chapter.details.push_back(std::move(errors));
   }
   return chapter;
 }
@@ -384,7 +388,7 @@ std::string root_cause_of_unknown(const Report& report) {
                                                                         : record.environment_error);
     if (!end.empty()) return capital(end);
   }
-  return nothing_succeeded(report.operations);
+  return describe_total_failure(report.operations);
 }
 
 // Returns the one-sentence summary of the whole report.
@@ -392,7 +396,7 @@ std::string summary_sentence(const Report& report, const std::vector<Chapter>& c
   if (report.validity == Validity::unknown) {
     if (std::string why = root_cause_of_unknown(report); !why.empty()) return why;
   }
-  if (chapters.empty()) return capital(clean_words(report));
+  if (chapters.empty()) return capital(valid_run_summary(report));
   const Chapter& first = chapters.front();
   if (!first.headline.empty() || first.steps.empty()) return first.headline;
   const bool names_node = first.checker == checks::recovery || first.checker == checks::catch_up;
@@ -417,11 +421,11 @@ Value sentences_value(const std::vector<Sentence>& sentences) {
 }
 
 Value faults_value(const Chapter& chapter) {
-  if (!chapter.in_force) return {};
+  if (!chapter.faults) return {};
   Value::List list;
-  for (const ActiveFault& fault : *chapter.in_force) {
-    list.push_back(
-        Value::map({{"text", visible_line(fault.words)}, {"remark", visible_line(fault.remark)}}));
+  for (const ActiveFault& fault : *chapter.faults) {
+    list.push_back(Value::map(
+        {{"text", visible_line(fault.description)}, {"remark", visible_line(fault.remark)}}));
   }
   return Value(std::move(list));
 }
@@ -449,7 +453,7 @@ Story tell(const Report& report) {
 
 std::string lead(const Report& report) { return tell(report).lead; }
 
-std::string clean_words(const Report& report) {
+std::string valid_run_summary(const Report& report) {
   const auto count = std::count_if(report.operations.begin(), report.operations.end(), is_answered);
   if (report.record != nullptr && report.record->dropped) {
     const auto all = report.record->dropped->operations + std::ssize(report.operations);
@@ -482,7 +486,7 @@ void keep_first(std::size_t most, std::vector<Sentence>& sentences) {
   sentences.emplace_back(fmt::format("... and {} more", more));
 }
 
-Exhibit drawn(std::string drawing, std::string sentence) {
+DetailSection timeline_section(std::string drawing, std::string sentence) {
   if (drawing.empty()) return {"No timeline is shown because the values are too long."};
   return {"As a timeline that you can paste into a test file",
           {},
@@ -496,12 +500,12 @@ Value to_value(const Story& story) {
   for (const Chapter& chapter : story.chapters) {
     chapters.push_back(Value::map({{"checker", chapter.checker},
                                    {"headline", visible_line(chapter.headline)},
-                                   {"promise", chapter.promise},
+                                   {"promise", chapter.guarantee},
                                    {"steps", sentences_value(chapter.steps)},
-                                   {"certain", sentences_value(chapter.certain)},
+                                   {"certain", sentences_value(chapter.why_invalid)},
                                    {"in_force", faults_value(chapter)},
-                                   {"doubts", false_alarms_value(chapter.doubts)},
-                                   {"helps", sentences_value(chapter.helps)}}));
+                                   {"doubts", false_alarms_value(chapter.false_alarms)},
+                                   {"helps", sentences_value(chapter.suggestions)}}));
   }
   return Value(std::move(chapters));
 }

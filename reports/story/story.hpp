@@ -27,7 +27,7 @@
 namespace faultrig {
 
 // A section of details that is too long for a chapter's first screen. Each part may be empty.
-struct Exhibit {
+struct DetailSection {
   std::string title;
   std::vector<Operation> operations = {};  // a table
   std::string sentence = {};
@@ -47,33 +47,34 @@ struct FalseAlarm {
 struct Chapter {
   std::string checker = {};
   Validity validity = Validity::unknown;
-  std::string headline = {};              // empty if the first step serves as the headline
-  std::string when = {};                  // "at 1.492 s"; empty if there are no times
-  std::string promise = {};               // the guarantee in one sentence; may be empty
-  std::vector<Sentence> steps = {};       // what happened, in order, or else the verdict's reasons
-  std::vector<std::string> excerpt = {};  // lines to show as they are, such as a stack
-  std::vector<Sentence> certain = {};     // why this is certainly a violation
-  std::optional<ActiveFaults> in_force;   // the faults active at the time; nullopt to omit them
-  bool are_faults_earlier = false;        // it lists all earlier faults, active or not
-  std::vector<Sentence> helps = {};       // what to try next, such as to resolve an unknown verdict
-  std::vector<FalseAlarm> doubts = {};
-  std::string pitfall = {};  // a common cause of this anomaly; may be empty
+  std::string headline = {};               // empty if the first step serves as the headline
+  std::string when = {};                   // "at 1.492 s"; empty if there are no times
+  std::string guarantee = {};              // the guarantee in one sentence; may be empty
+  std::vector<Sentence> steps = {};        // what happened, in order, or else the verdict's reasons
+  std::vector<std::string> excerpt = {};   // lines to show as they are, such as a stack
+  std::vector<Sentence> why_invalid = {};  // why this is certainly a violation
+  std::optional<ActiveFaults> faults;      // the faults active at the time; nullopt to omit them
+  bool are_faults_earlier = false;         // it lists all earlier faults, active or not
+  std::vector<Sentence> suggestions =
+      {};  // what to try next, such as to resolve an unknown verdict
+  std::vector<FalseAlarm> false_alarms = {};
+  std::string likely_cause = {};  // a common cause of this anomaly; may be empty
 
-  std::vector<Operation> operations = {};      // the counterexample, in order of invocation
-  std::string_view numbered = {};              // the prefix of their labels: "T" for T1, T2 ...
-  std::vector<Operation> operations_too = {};  // drawn for context, but not part of the proof
+  std::vector<Operation> operations = {};          // the counterexample, in order of invocation
+  std::string_view label_prefix = {};              // the prefix of their labels: "T" for T1, T2 ...
+  std::vector<Operation> context_operations = {};  // drawn for context, but not part of the proof
   std::vector<std::int64_t> others = {};  // event indices of further examples, which are not drawn
   std::int64_t impossible = -1;  // event index of the operation with the wrong response, or -1
   // Custom labels for operations in drawings, by event index: "T1: read 3 -> 5".
   std::map<std::int64_t, std::string> labels = {};
   // Arrows between the drawn operations. If there are any, each step corresponds to one row.
-  std::vector<Tie> ties = {};
+  std::vector<OrderEdge> order_edges = {};
   // An optional chart of all violations, which replaces the drawing of the few `operations`.
   std::string chart_caption = {};
   std::function<std::string(const StepNumbers&)> chart = {};
   std::span<const NotIsolated::Anomaly> cycles = {};  // the steps describe the first one
 
-  std::vector<Exhibit> exhibits = {};
+  std::vector<DetailSection> details = {};
 };
 
 // The explanation of a run's result.

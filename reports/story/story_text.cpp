@@ -36,21 +36,21 @@ std::string render_steps(const Chapter& chapter) {
   if (chapter.headline.empty()) return render_items(chapter.steps, "  - ") + excerpt;
   std::string text = chapter.headline + "\n\n" + excerpt + (excerpt.empty() ? "" : "\n");
   for (std::size_t i = 0; i < chapter.steps.size(); ++i) {
-    text += render_item(chapter.ties.empty() ? "  " : fmt::format("  {}. ", i + 1),
+    text += render_item(chapter.order_edges.empty() ? "  " : fmt::format("  {}. ", i + 1),
                         chapter.steps[i].text);
   }
   return text;
 }
 
 std::string render_faults(const Chapter& chapter) {
-  if (!chapter.in_force) return "";
-  const ActiveFaults& faults = *chapter.in_force;
+  if (!chapter.faults) return "";
+  const ActiveFaults& faults = *chapter.faults;
   if (faults.empty()) return "\nNo fault was active at that time.\n";
   std::string text =
       chapter.are_faults_earlier ? "\nFaults before that\n" : "\nActive faults at that time\n";
   const std::size_t count = std::min(faults.size(), max_faults);
   for (const ActiveFault& fault : std::span(faults).first(count)) {
-    text += "  " + wrapped(fault.words, "     ").substr(5);
+    text += "  " + wrapped(fault.description, "     ").substr(5);
     if (!fault.remark.empty()) text += wrapped(fault.remark, "     ");
   }
   if (count < faults.size()) text += fmt::format("  ... and {} more\n", faults.size() - count);
@@ -60,15 +60,17 @@ std::string render_faults(const Chapter& chapter) {
 std::string render_proof(const Chapter& chapter) {
   std::string text;
   if (!chapter.operations.empty()) {
-    text = "\nThe operations that prove it\n" + table_of(chapter.operations, chapter.numbered);
-  } else if (!chapter.certain.empty()) {
+    text = "\nThe operations that prove it\n" +
+           format_operations_table(chapter.operations, chapter.label_prefix);
+  } else if (!chapter.why_invalid.empty()) {
     text = "\n";
   }
-  return text + render_items(chapter.certain, "  ");
+  return text + render_items(chapter.why_invalid, "  ");
 }
 
-std::string render_section(const Exhibit& section, std::string_view numbered) {
-  std::string text = "\n" + wrapped(section.title, "") + table_of(section.operations, numbered);
+std::string render_section(const DetailSection& section, std::string_view numbered) {
+  std::string text =
+      "\n" + wrapped(section.title, "") + format_operations_table(section.operations, numbered);
   if (!section.sentence.empty()) text += wrapped(section.sentence, "  ");
   text += render_items(section.items, section.sentence.empty() ? "  " : "    ");
   return section.drawing.empty() ? text : text + "\n" + section.drawing;
@@ -79,9 +81,10 @@ std::string render_chapter(const Report& report, const Chapter& chapter) {
       fmt::format("{}: {}\n", verdict_word(chapter.validity), check_title(chapter.checker)) +
       render_steps(chapter) + render_faults(chapter) + render_proof(chapter) +
       sent_requests_text(report, chapter);
-  for (const Exhibit& section : chapter.exhibits) text += render_section(section, chapter.numbered);
-  if (chapter.helps.empty()) return text;
-  return text + "\nWhat to try\n" + render_items(chapter.helps, "  ");
+  for (const DetailSection& section : chapter.details)
+    text += render_section(section, chapter.label_prefix);
+  if (chapter.suggestions.empty()) return text;
+  return text + "\nWhat to try\n" + render_items(chapter.suggestions, "  ");
 }
 
 std::string render_footer(const RunRecord& record) {
@@ -105,15 +108,15 @@ std::string story(const Report& report, const Story& explanation) {
     text += (text.empty() ? "" : "\n") + render_chapter(report, chapter);
   }
   if (report.validity == Validity::valid) {
-    const std::string unanswered = unanswered_in_peace(report);
-    text = "VALID: " + clean_words(report) + "\n";
+    const std::string unanswered = fault_free_timeouts_warning(report);
+    text = "VALID: " + valid_run_summary(report) + "\n";
     if (!unanswered.empty()) text += wrapped(unanswered + ".", "");
   }
   if (!explanation.caveat.empty()) text += wrapped(explanation.caveat, "");
   if (report.record != nullptr && report.validity != Validity::valid) {
     if (!has_better_cause(*report.record) && !explanation.chapters.empty() &&
-        !explanation.chapters.front().pitfall.empty()) {
-      text += "\nLikely cause\n" + wrapped(explanation.chapters.front().pitfall, "  ");
+        !explanation.chapters.front().likely_cause.empty()) {
+      text += "\nLikely cause\n" + wrapped(explanation.chapters.front().likely_cause, "  ");
     }
     text += render_footer(*report.record);
   }

@@ -134,16 +134,16 @@ std::string witness_words(const CycleStep& step) {
   return fmt::format(" ({})", listed(way));
 }
 
-Exhibit further(const IsolationAnomaly& anomaly) {
+DetailSection further(const IsolationAnomaly& anomaly) {
   const std::string all =
       anomaly.count > 1 ? fmt::format(", the first of {}", anomaly.count) : std::string();
-  Exhibit exhibit{"Also found: " + anomaly_title(anomaly) + all, anomaly.operations};
-  exhibit.items = why_wrong(anomaly);
+  DetailSection exhibit{"Also found: " + anomaly_title(anomaly) + all, anomaly.operations};
+  exhibit.items = explain_isolation_anomaly(anomaly);
   return exhibit;
 }
 
-Exhibit levels_of(const NotIsolated& evidence) {
-  Exhibit levels{"Consistency models"};
+DetailSection levels_of(const NotIsolated& evidence) {
+  DetailSection levels{"Consistency models"};
   levels.items.emplace_back(
       fmt::format("Violated: {}{}.", listed(evidence.broken),
                   evidence.broken.empty() ? "" : ", and every stronger model"));
@@ -282,10 +282,10 @@ std::string missing_append_words(const IsolationAnomaly& anomaly, const CycleSte
 
 }  // namespace
 
-std::vector<Sentence> why_wrong(const IsolationAnomaly& anomaly) {
+std::vector<Sentence> explain_isolation_anomaly(const IsolationAnomaly& anomaly) {
   const std::vector<std::int64_t> events = indices_of(anomaly.operations);
   if (anomaly.circle.empty()) {
-    const std::string parting = parting_words(anomaly);
+    const std::string parting = describe_list_divergence(anomaly);
     return {{anomaly_words(anomaly) + (parting.empty() ? "" : " " + parting), events}};
   }
   std::vector<Sentence> steps;
@@ -338,8 +338,8 @@ std::string step_words(const IsolationAnomaly& anomaly, const CycleStep& step) {
                          process_name(anomaly.operations[step.to]));
     case CycleReason::real_time:
       return fmt::format("{} was acknowledged{} before {} was invoked{}", from,
-                         when_answered(anomaly.operations[step.from]), to,
-                         when_asked(anomaly.operations[step.to]));
+                         completion_time_text(anomaly.operations[step.from]), to,
+                         invocation_time_text(anomaly.operations[step.to]));
   }
   return "?";
 }
@@ -434,7 +434,7 @@ std::string anomaly_words(const IsolationAnomaly& anomaly) {
                        reader, other, key);
   }
   return fmt::format("{} saw {}, and read key {} without its {}.", reader,
-                     seen_write_words(anomaly), key, value);
+                     describe_seen_write(anomaly), key, value);
 }
 
 std::string isolation_headline(const NotIsolated& evidence) {
@@ -449,7 +449,7 @@ std::string isolation_ladder(const History& history, const Value& initial,
   const TransactionHistory transactions =
       transaction_history(history.operations(), initial, assumptions.has_initial_state,
                           assumptions.has_real_time, assumptions.is_excerpt);
-  const IsolationAnswer answer = check_isolation(transactions, budget, assumptions);
+  const IsolationResult answer = check_isolation(transactions, budget, assumptions);
   const NotIsolated evidence =
       isolation_evidence(transactions, answer, IsolationLevel::strict_serializable);
   std::string text = fmt::format(
@@ -473,10 +473,10 @@ std::string isolation_ladder(const History& history, const Value& initial,
 }
 
 // The first anomaly step by step; the others are exhibits.
-void tell_of(const NotIsolated& evidence, const Verdict& verdict, const Report& /*report*/,
-             Chapter& chapter) {
+void explain_evidence(const NotIsolated& evidence, const Verdict& verdict, const Report& /*report*/,
+                      Chapter& chapter) {
   chapter.headline = isolation_headline(evidence);
-  chapter.numbered = "T";
+  chapter.label_prefix = "T";
   if (evidence.anomalies.empty()) {
     chapter.steps.assign(verdict.reasons.begin(), verdict.reasons.end());
     return;
@@ -491,19 +491,19 @@ void tell_of(const NotIsolated& evidence, const Verdict& verdict, const Report& 
     chapter.labels[event] = first.circle.empty() ? words : transaction_name(i);
     chapter.steps.push_back({words + (words.ends_with("...") ? "" : "."), {event}});
   }
-  std::vector<Sentence> why = why_wrong(first);
-  chapter.certain = {why.back()};
+  std::vector<Sentence> why = explain_isolation_anomaly(first);
+  chapter.why_invalid = {why.back()};
   if (first.count > 1)
-    chapter.certain.front().text += fmt::format(" There are {} more like it.", first.count - 1);
+    chapter.why_invalid.front().text += fmt::format(" There are {} more like it.", first.count - 1);
   why.pop_back();
   std::ranges::move(why, std::back_inserter(chapter.steps));
   for (std::size_t i = 1; i < evidence.anomalies.size(); ++i) {
-    chapter.exhibits.push_back(further(evidence.anomalies[i]));
+    chapter.details.push_back(further(evidence.anomalies[i]));
   }
-  chapter.exhibits.push_back(levels_of(evidence));
+  chapter.details.push_back(levels_of(evidence));
 }
 
-std::string transaction_words(const Operation& operation, std::span<const Value> keys) {
+std::string describe_transaction(const Operation& operation, std::span<const Value> keys) {
   const Value::List* actions = actions_of(operation);
   if (actions == nullptr) return operation_words(operation);
   const auto is_told = [&](const Value& action) {
@@ -526,10 +526,10 @@ std::string transaction_words(const Operation& operation, std::span<const Value>
 
 std::string member_words(const NotIsolated::Anomaly& anomaly, std::size_t index) {
   return fmt::format("T{}: {}", index + 1,
-                     transaction_words(anomaly.operations[index], keys_of(anomaly)));
+                     describe_transaction(anomaly.operations[index], keys_of(anomaly)));
 }
 
-std::string seen_write_words(const NotIsolated::Anomaly& anomaly) {
+std::string describe_seen_write(const NotIsolated::Anomaly& anomaly) {
   const std::size_t writer = anomaly.writer.value_or(0) + 1;
   const Value::List* write = first_seen_write(anomaly);
   if (write == nullptr) return fmt::format("a write of T{}", writer);
@@ -537,7 +537,7 @@ std::string seen_write_words(const NotIsolated::Anomaly& anomaly) {
                      value_words((*write)[1]));
 }
 
-std::string parting_words(const NotIsolated::Anomaly& anomaly) {
+std::string describe_list_divergence(const NotIsolated::Anomaly& anomaly) {
   if (!anomaly.circle.empty() || anomaly.operations.empty()) return "";
   const std::size_t second = anomaly.writer.value_or(anomaly.reader);
   for (const Value::List* one : lists_read(anomaly.operations[anomaly.reader], anomaly.key)) {

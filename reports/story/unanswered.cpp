@@ -37,7 +37,7 @@ std::string counts_of(const std::map<std::string_view, std::size_t>& counts) {
 
 // The word that an error begins with: "timed-out".
 std::string_view code_of(const Operation& operation) {
-  return operation.error ? error_word(*operation.error) : std::string_view();
+  return operation.error ? error_prefix(*operation.error) : std::string_view();
 }
 
 // A system that lacks an operation is not helped by more time.
@@ -101,7 +101,7 @@ std::string advice_on_failures(std::span<const Operation> operations) {
   return std::string(default_advice);
 }
 
-std::string unanswered_in_peace(const Report& report) {
+std::string fault_free_timeouts_warning(const Report& report) {
   constexpr std::size_t one_in = 20;  // fewer are chance
   if (report.record == nullptr || !report.record->faults.empty()) return "";
   struct Count {
@@ -148,7 +148,7 @@ std::string dominant_failure(std::span<const Operation> operations) {
   return "";
 }
 
-std::string nothing_succeeded(std::span<const Operation> operations) {
+std::string describe_total_failure(std::span<const Operation> operations) {
   if (operations.empty()) return "";
   std::map<std::string_view, std::size_t> unanswered;
   std::size_t failed = 0;

@@ -12,7 +12,7 @@ namespace faultrig {
 // Describes a run without any success: "No request was answered: 250 timed out", "None of 40
 // operations succeeded: 40 x not-leader". Returns an empty string if an operation succeeded or
 // there were none.
-std::string nothing_succeeded(std::span<const Operation> operations);
+std::string describe_total_failure(std::span<const Operation> operations);
 
 // Returns "506 of 575 requests failed for the same reason: ..." if more than half did but some
 // succeeded, and otherwise an empty string. Failed preconditions are normal results and do not
@@ -25,6 +25,6 @@ std::string advice_on_failures(std::span<const Operation> operations);
 
 // Returns a warning if more than 5% of one kind of request timed out in a run without faults;
 // otherwise an empty string.
-std::string unanswered_in_peace(const Report& report);
+std::string fault_free_timeouts_warning(const Report& report);
 
 }  // namespace faultrig

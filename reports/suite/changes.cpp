@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t told_changes = 30;
 
-bool was_run(const CellResult& cell) { return cell.standing != Standing::not_run; }
+bool was_run(const CellResult& cell) { return cell.status != CellStatus::not_run; }
 
 std::map<std::string_view, const CellResult*> by_id(const SuiteResults& results) {
   std::map<std::string_view, const CellResult*> cells;
@@ -31,12 +31,12 @@ std::set<std::string> problem_names(const SuiteResults& results) {
 }
 
 void sort_change(const CellResult& before, const CellResult& after, SuiteChanges& changes) {
-  const bool was_good = is_good_news(before.standing), is_good = is_good_news(after.standing);
+  const bool was_good = is_passing_status(before.status), is_good = is_passing_status(after.status);
   if (was_good && !is_good) {
     changes.worse.push_back({&before, &after});
   } else if (!was_good && is_good) {
     changes.better.push_back({&before, &after});
-  } else if (before.standing != after.standing || before.fingerprint != after.fingerprint) {
+  } else if (before.status != after.status || before.fingerprint != after.fingerprint) {
     changes.other.push_back({&before, &after});
   } else {
     ++changes.same;
@@ -48,8 +48,8 @@ std::string change_lines(const char* title, const std::vector<CellChange>& chang
   std::string text = fmt::format("{}\n", title);
   for (std::size_t i = 0; i < std::min(changes.size(), told_changes); ++i) {
     const auto& [before, after] = changes[i];
-    text += fmt::format("  {}\n    {} -> {}{}\n", visible(after->id),
-                        outcome_name(before->standing), outcome_name(after->standing),
+    text += fmt::format("  {}\n    {} -> {}{}\n", visible(after->id), outcome_name(before->status),
+                        outcome_name(after->status),
                         after->reason.empty() ? "" : ": " + visible(after->reason));
   }
   if (changes.size() > told_changes) {
@@ -93,12 +93,12 @@ std::string problem_name(const CellResult& cell) {
 
 std::vector<SuiteProblem> problems_of(const SuiteResults& results) {
   std::map<std::string, SuiteProblem> problems;
-  for (const CellResult* cell : bad_news(results)) {
+  for (const CellResult* cell : failing_cells(results)) {
     if (!was_run(*cell)) continue;
     const std::string name = problem_name(*cell);
     SuiteProblem& problem = problems[name];
     problem.name = name;
-    problem.standing = std::max(problem.standing, cell->standing);
+    problem.status = std::max(problem.status, cell->status);
     problem.cells.push_back(cell);
   }
   std::vector<SuiteProblem> sorted;
@@ -111,7 +111,7 @@ std::vector<SuiteProblem> problems_of(const SuiteResults& results) {
     sorted.push_back(std::move(problem));
   }
   std::stable_sort(sorted.begin(), sorted.end(), [](const SuiteProblem& a, const SuiteProblem& b) {
-    return std::pair(a.standing, a.cells.size()) > std::pair(b.standing, b.cells.size());
+    return std::pair(a.status, a.cells.size()) > std::pair(b.status, b.cells.size());
   });
   return sorted;
 }
@@ -126,7 +126,7 @@ SuiteChanges changes_between(const SuiteResults& before, const SuiteResults& aft
       continue;
     }
     ++changes.added;
-    if (!is_good_news(cell->standing)) changes.new_cells.push_back(cell);
+    if (!is_passing_status(cell->status)) changes.new_cells.push_back(cell);
   }
   for (const auto& [id, cell] : old_cells) changes.removed += new_cells.contains(id) ? 0u : 1u;
   const std::set<std::string> old_problems = problem_names(before);
@@ -140,7 +140,7 @@ SuiteChanges changes_between(const SuiteResults& before, const SuiteResults& aft
 
 bool has_new_anomaly(const SuiteChanges& changes) {
   const auto is_anomaly = [](const CellResult* cell) {
-    return cell->standing == Standing::anomaly;
+    return cell->status == CellStatus::anomaly;
   };
   const auto is_new_to_all = [&](const CellResult& cell) {
     return std::ranges::find(changes.new_problems, problem_name(cell)) !=
@@ -154,7 +154,7 @@ bool has_new_anomaly(const SuiteChanges& changes) {
          });
 }
 
-std::string changes_in_words(const SuiteChanges& changes) {
+std::string describe_suite_changes(const SuiteChanges& changes) {
   std::string text = name_lines("New problems", changes.new_problems) +
                      name_lines("Problems no longer seen", changes.gone_problems) +
                      change_lines("Worse", changes.worse) + change_lines("Better", changes.better) +

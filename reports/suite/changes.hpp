@@ -12,8 +12,8 @@ namespace faultrig {
 // the same reason.
 struct SuiteProblem {
   std::string name;
-  Standing standing = Standing::passed;  // the worst of its cells
-  std::vector<const CellResult*> cells;  // the most informative first
+  CellStatus status = CellStatus::passed;  // the worst of its cells
+  std::vector<const CellResult*> cells;    // the most informative first
 };
 // Returns the key by which a failing cell is grouped: its anomaly's fingerprint, or else its reason
 // without the numbers, which vary by seed.
@@ -45,6 +45,6 @@ SuiteChanges changes_between(const SuiteResults& before, const SuiteResults& aft
 bool has_new_anomaly(const SuiteChanges& changes);
 
 // Formats the changes for a terminal.
-std::string changes_in_words(const SuiteChanges& changes);
+std::string describe_suite_changes(const SuiteChanges& changes);
 
 }  // namespace faultrig

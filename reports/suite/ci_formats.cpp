@@ -18,23 +18,23 @@ enum class CaseResult { passed, skipped, failure, error };
 
 CaseResult case_result(const CellResult& cell, const Gate& gate) {
   const auto unless = [](bool passes) { return passes ? CaseResult::skipped : CaseResult::error; };
-  switch (cell.standing) {
-    case Standing::passed:
-    case Standing::expected:
+  switch (cell.status) {
+    case CellStatus::passed:
+    case CellStatus::expected:
       return CaseResult::passed;
-    case Standing::quarantined:
-    case Standing::not_run:
+    case CellStatus::quarantined:
+    case CellStatus::not_run:
       return CaseResult::skipped;
-    case Standing::unknown:
+    case CellStatus::unknown:
       return unless(gate.unknown_passes);
-    case Standing::environment:
+    case CellStatus::environment:
       return unless(gate.environment_passes);
-    case Standing::missing_anomaly:
+    case CellStatus::missing_anomaly:
       return gate.missing_anomaly_passes ? CaseResult::skipped : CaseResult::failure;
-    case Standing::too_little:
-    case Standing::crashed:
+    case CellStatus::insufficient_activity:
+    case CellStatus::crashed:
       return CaseResult::error;
-    case Standing::anomaly:
+    case CellStatus::anomaly:
       return CaseResult::failure;
   }
   return CaseResult::error;
@@ -66,7 +66,7 @@ std::string case_of(const CellResult& cell, CaseResult result, const std::string
   if (result == CaseResult::failure || result == CaseResult::error) {
     const char* tag = result == CaseResult::failure ? "failure" : "error";
     text += fmt::format("      <{0} type=\"{1}\" message=\"{2}\">{3}</{0}>\n{4}", tag,
-                        to_string(cell.standing), reason, escape_markup(case_body(cell)),
+                        to_string(cell.status), reason, escape_markup(case_body(cell)),
                         attachment(cell, folder));
   }
   // An anomaly that was expected looks like a plain pass otherwise.
@@ -95,8 +95,8 @@ std::string tap_text(std::string_view text) {
 
 // SKIP: was not run. TODO: is known to fail, and does not count.
 std::string tap_directive(const CellResult& cell, const Gate& gate) {
-  if (cell.standing == Standing::not_run) return " # SKIP " + tap_text(cell.reason);
-  return is_forgiven(cell.standing, gate) ? " # TODO " + tap_text(cell.reason) : "";
+  if (cell.status == CellStatus::not_run) return " # SKIP " + tap_text(cell.reason);
+  return is_tolerated_status(cell.status, gate) ? " # TODO " + tap_text(cell.reason) : "";
 }
 
 std::string metric_label(std::string_view text) {
@@ -137,7 +137,7 @@ std::string problem_head(const SuiteProblem& problem, const SuiteChanges* change
       changes != nullptr &&
       std::count(changes->new_problems.begin(), changes->new_problems.end(), problem.name) > 0;
   std::string text =
-      fmt::format("\n**{}**{}: {}, in {} cell{}\n\n", plain(outcome_name(problem.standing)),
+      fmt::format("\n**{}**{}: {}, in {} cell{}\n\n", plain(outcome_name(problem.status)),
                   is_new ? " (new)" : "", plain(problem.name), problem.cells.size(),
                   problem.cells.size() == 1 ? "" : "s");
   for (std::size_t i = 0; i < std::min(named_cells, problem.cells.size()); ++i) {
@@ -196,12 +196,12 @@ std::string suite_tap(const SuiteResults& results) {
   std::string text = fmt::format("TAP version 14\n1..{}\n", results.cells.size());
   std::size_t number = 0;
   for (const CellResult& cell : results.cells) {
-    const bool is_ok = is_good_news(cell.standing) || cell.standing == Standing::not_run;
+    const bool is_ok = is_passing_status(cell.status) || cell.status == CellStatus::not_run;
     text += fmt::format("{} {} - {}{}\n", is_ok ? "ok" : "not ok", ++number, tap_text(cell.id),
                         tap_directive(cell, results.gate));
     if (is_ok) continue;
     text += fmt::format("  ---\n  result: {}\n  message: {}\n  repeat_with: {}\n  ...\n",
-                        to_string(cell.standing), to_json(Value(cell.reason)),
+                        to_string(cell.status), to_json(Value(cell.reason)),
                         to_json(Value(cell.repeat_with)));
   }
   return text;
@@ -213,7 +213,7 @@ std::string suite_badge(const SuiteResults& results) {
                                                : "yellow";
   return to_json(Value::map({{"schemaVersion", 1},
                              {"label", "faultrig " + results.suite},
-                             {"message", counts_in_words(results)},
+                             {"message", describe_cell_counts(results)},
                              {"color", color}})) +
          "\n";
 }
@@ -222,8 +222,8 @@ std::string suite_metrics(const SuiteResults& results) {
   const std::string suite = metric_label(results.suite);
   std::string text =
       "# TYPE faultrig_cells gauge\n# HELP faultrig_cells Cells of the suite by result.\n";
-  for (int i = 0; i < standings; ++i) {
-    const auto standing = static_cast<Standing>(i);
+  for (int i = 0; i < cell_status_count; ++i) {
+    const auto standing = static_cast<CellStatus>(i);
     text += fmt::format("faultrig_cells{{suite=\"{}\",result=\"{}\"}} {}\n", suite,
                         to_string(standing), count_of(results, standing));
   }
@@ -241,10 +241,11 @@ std::string suite_metrics(const SuiteResults& results) {
 std::string suite_markdown(const SuiteResults& results, const SuiteChanges* changes,
                            std::size_t longest) {
   constexpr std::string_view end = "\nSee suite.json for the rest.\n";
-  std::string text = fmt::format(
-      "### faultrig {}{}: {}\n\n{} of {} cells, {:.0f} s, faultrig {}\n", plain(results.suite),
-      results.profile.empty() ? "" : " " + plain(results.profile), outcome_name(results),
-      counts_in_words(results), results.cells_in_suite, results.seconds, plain(results.version));
+  std::string text =
+      fmt::format("### faultrig {}{}: {}\n\n{} of {} cells, {:.0f} s, faultrig {}\n",
+                  plain(results.suite), results.profile.empty() ? "" : " " + plain(results.profile),
+                  outcome_name(results), describe_cell_counts(results), results.cells_in_suite,
+                  results.seconds, plain(results.version));
   const auto add = [&](const std::string& part) {
     const bool fits = text.size() + part.size() + end.size() <= longest;
     if (fits) text += part;
@@ -272,7 +273,7 @@ std::string github_annotations(const SuiteResults& results) {
   for (const SuiteProblem& problem : problems_of(results)) {
     if (told++ == max_annotations) break;
     const CellResult& cell = *problem.cells.front();
-    const char* kind = is_forgiven(problem.standing, results.gate) ? "notice" : "error";
+    const char* kind = is_tolerated_status(problem.status, results.gate) ? "notice" : "error";
     text += fmt::format("::{} title={}::{} ({})\n", kind, escaped(visible(problem.name), ":,"),
                         escaped(visible(cell.reason), ""), escaped(visible(cell.id), ""));
   }

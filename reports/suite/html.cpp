@@ -35,7 +35,7 @@ text-align:center;text-decoration:none;vertical-align:middle}
 )css";
 
 // The class of a square, a letter.
-char letter_of(Standing standing) {
+char letter_of(CellStatus standing) {
   constexpr std::string_view letters = "pxqnutmeca";
   return letters.at(static_cast<std::size_t>(standing));
 }
@@ -45,9 +45,9 @@ std::string_view css_of_suite(const SuiteResults& results) {
   return results.exit_code == 0 ? "valid" : results.exit_code == 1 ? "invalid" : "unknown";
 }
 
-std::string_view css_of_standing(Standing standing) {
-  const bool is_bad = standing == Standing::anomaly || standing == Standing::crashed;
-  return is_bad ? "bad" : is_good_news(standing) ? "good" : "odd";
+std::string_view css_of_standing(CellStatus standing) {
+  const bool is_bad = standing == CellStatus::anomaly || standing == CellStatus::crashed;
+  return is_bad ? "bad" : is_passing_status(standing) ? "good" : "odd";
 }
 
 std::string in_capitals(std::string_view words) {
@@ -74,7 +74,7 @@ class Squares {
     std::size_t passed = 0;
     std::string text;
     for (const CellResult* cell : cells) {
-      const bool is_plain = cell->standing == Standing::passed && cell->page.empty();
+      const bool is_plain = cell->status == CellStatus::passed && cell->page.empty();
       if (is_plain && cells.size() > max_squares) {
         ++passed;
       } else {
@@ -88,12 +88,12 @@ class Squares {
 
  private:
   std::string square(const CellResult& cell) {
-    const char letter = letter_of(cell.standing);
+    const char letter = letter_of(cell.status);
     const bool is_told = all_.size() <= told_cells;
-    if (cell.standing == Standing::passed && cell.page.empty() && !is_told)
+    if (cell.status == CellStatus::passed && cell.page.empty() && !is_told)
       return "<i class=p></i>";
     const std::string title = escape_markup(
-        fmt::format("seed {}: {} {}", cell.seed, outcome_name(cell.standing), cell.reason));
+        fmt::format("seed {}: {} {}", cell.seed, outcome_name(cell.status), cell.reason));
     if (!cell.page.empty()) {
       return fmt::format("<a class={} title=\"{}\" href=\"{}\"></a>", letter, title, link_to(cell));
     }
@@ -101,7 +101,7 @@ class Squares {
     const auto number = &cell - all_.data();
     lines_ += fmt::format(
         "<li id=cell{}>{}: {}{}{}</li>\n", number, escape_markup(cell.id),
-        outcome_name(cell.standing), cell.reason.empty() ? "" : ", " + escape_markup(cell.reason),
+        outcome_name(cell.status), cell.reason.empty() ? "" : ", " + escape_markup(cell.reason),
         cell.repeat_with.empty() ? "" : "<pre>" + escape_markup(cell.repeat_with) + "</pre>");
     return fmt::format("<a class={} title=\"{}\" href=\"#cell{}\"></a>", letter, title, number);
   }
@@ -145,11 +145,11 @@ std::string problem(const SuiteProblem& one, const SuiteChanges* changes, std::s
   const bool is_new = changes != nullptr && std::count(changes->new_problems.begin(),
                                                        changes->new_problems.end(), one.name) > 0;
   const CellResult& first = *one.cells.front();
-  std::string text = fmt::format(
-      "<section data-entry><h3><span class='{}'>{}</span> {}{}</h3>\n<p>{} cell{}: ",
-      css_of_standing(one.standing), outcome_name(one.standing), escape_markup(one.name),
-      is_new ? " <span class='bad'>new since the baseline</span>" : "", one.cells.size(),
-      one.cells.size() == 1 ? "" : "s");
+  std::string text =
+      fmt::format("<section data-entry><h3><span class='{}'>{}</span> {}{}</h3>\n<p>{} cell{}: ",
+                  css_of_standing(one.status), outcome_name(one.status), escape_markup(one.name),
+                  is_new ? " <span class='bad'>new since the baseline</span>" : "",
+                  one.cells.size(), one.cells.size() == 1 ? "" : "s");
   for (std::size_t i = 0; i < std::min(linked_cells, one.cells.size()); ++i) {
     const CellResult& cell = *one.cells[i];
     const std::string id = escape_markup(cell.id);
@@ -192,7 +192,7 @@ std::string suite_html(const SuiteResults& results, const SuiteChanges* changes)
       results.profile.empty() ? results.suite : results.suite + " " + results.profile;
   const std::string banner =
       page_banner(css_of_suite(results), in_capitals(outcome_name(results)),
-                  name + ": " + counts_in_words(results),
+                  name + ": " + describe_cell_counts(results),
                   fmt::format("{} of {} cells, {:.0f} s, {}, faultrig {}", results.cells.size(),
                               results.cells_in_suite, results.seconds,
                               minute_of(results.started_at), results.version));

@@ -36,9 +36,9 @@ constexpr std::pair<const char*, std::uint64_t CellResult::*> cell_counts[] = {
     {"faults_effective", &CellResult::faults_effective},
     {"updates_under_faults", &CellResult::updates_under_faults}};
 
-std::optional<Standing> standing_of(std::string_view word) {
-  for (int i = 0; i < standings; ++i) {
-    if (to_string(static_cast<Standing>(i)) == word) return static_cast<Standing>(i);
+std::optional<CellStatus> standing_of(std::string_view word) {
+  for (int i = 0; i < cell_status_count; ++i) {
+    if (to_string(static_cast<CellStatus>(i)) == word) return static_cast<CellStatus>(i);
   }
   return std::nullopt;
 }
@@ -83,8 +83,8 @@ Gate gate_from(const Value& value) {
 Value head_of(const SuiteResults& results) {
   Value::Map skipped, counts;
   for (const auto& [id, reason] : results.skipped) skipped.emplace_back(id, reason);
-  for (int i = static_cast<int>(Standing::anomaly); i >= 0; --i) {
-    const auto standing = static_cast<Standing>(i);
+  for (int i = static_cast<int>(CellStatus::anomaly); i >= 0; --i) {
+    const auto standing = static_cast<CellStatus>(i);
     counts.emplace_back(to_string(standing), count_of(results, standing));
   }
   return Value::map({{"format", suite_format},
@@ -108,7 +108,7 @@ Value head_of(const SuiteResults& results) {
 
 // Reads a map that has a list of cells, and leaves the cells out.
 SuiteResults results_from_head(const Value& value, const std::string& file) {
-  refuse_newer(value, suite_format, file);
+  reject_newer_format(value, suite_format, file);
   const Value* cells = value.find("cells");
   if (cells == nullptr || !cells->is_list() || value.string_or("digest", "").empty()) {
     throw UsageError("this is not a valid suite result", "use a suite.json file written by a suite",
@@ -168,7 +168,7 @@ std::optional<SuiteResults> read_by_line(std::string_view text, const std::strin
 }  // namespace
 
 Value to_value(const CellResult& result) {
-  Value::Map fields = {{"result", to_string(result.standing)},
+  Value::Map fields = {{"result", to_string(result.status)},
                        {"verdict", to_string(result.verdict)},
                        {"exit_code", result.exit_code},
                        {"tries", result.tries},
@@ -185,11 +185,11 @@ CellResult cell_result_from(const Value& value, const std::string& file) {
   CellResult result;
   for (const auto& [name, text] : cell_texts) result.*text = value.string_or(name, "");
   for (const auto& [name, count] : cell_counts) result.*count = count_in(value, name);
-  const std::optional<Standing> known = standing_of(value.string_or("result", ""));
+  const std::optional<CellStatus> known = standing_of(value.string_or("result", ""));
   if (result.id.empty() || !known) {
     throw UsageError("this is not a valid cell result", "use a file written by a suite", file);
   }
-  result.standing = *known;
+  result.status = *known;
   result.verdict = validity_of_word(value.string_or("verdict", ""));
   result.exit_code = static_cast<int>(value.integer_or("exit_code", 0));
   result.tries = static_cast<int>(value.integer_or("tries", 0));

@@ -17,31 +17,31 @@
 namespace faultrig {
 
 // A cell's outcome compared with what was expected, from best to worst.
-enum class Standing {
+enum class CellStatus {
   passed,
-  expected,         // showed the anomaly it was meant to show
-  quarantined,      // did not pass, but is marked as a known failure
-  not_run,          // the time budget ran out, or the suite was interrupted
-  unknown,          // the verdict was unknown
-  too_little,       // valid, but below the required minimum of activity
-  missing_anomaly,  // valid, although an anomaly was expected
-  environment,      // an environment error occurred twice
-  crashed,          // the run ended without a verdict: a bug in faultrig, or out of memory
+  expected,               // showed the anomaly it was meant to show
+  quarantined,            // did not pass, but is marked as a known failure
+  not_run,                // the time budget ran out, or the suite was interrupted
+  unknown,                // the verdict was unknown
+  insufficient_activity,  // valid, but below the required minimum of activity
+  missing_anomaly,        // valid, although an anomaly was expected
+  environment,            // an environment error occurred twice
+  crashed,                // the run ended without a verdict: a bug in faultrig, or out of memory
   anomaly,
 };
-inline constexpr int standings = 10;  // the number of enumerators
+inline constexpr int cell_status_count = 10;  // the number of enumerators
 
 // Returns the name that files store: "passed", "not-run" ...
-std::string_view to_string(Standing standing);
+std::string_view to_string(CellStatus standing);
 // Returns the name that reports display: "invalid", "skipped" ...
-std::string_view outcome_name(Standing standing);
+std::string_view outcome_name(CellStatus standing);
 // Returns whether the cell passed or showed its expected anomaly.
-bool is_good_news(Standing standing);
+bool is_passing_status(CellStatus standing);
 
 struct CellResult {
   std::string id, target, workload, faults, backend, options;  // as in the suite's file
   std::string seed;                                            // the seed that was used, in decimal
-  Standing standing = Standing::not_run;
+  CellStatus status = CellStatus::not_run;
   std::string reason;  // one line; empty for a cell that passed
   Validity verdict = Validity::unknown;
   int exit_code = 0;  // of the run
@@ -90,21 +90,21 @@ struct SuiteResults {
 };
 
 // Compares cell ids in natural order, so that "seed=2" precedes "seed=10".
-bool comes_before(std::string_view a, std::string_view b);
+bool cell_id_less(std::string_view a, std::string_view b);
 
 // Returns whether this outcome is tolerated, because the cell is quarantined or the gate allows it.
-bool is_forgiven(Standing standing, const Gate& gate);
+bool is_tolerated_status(CellStatus standing, const Gate& gate);
 
 // Returns the number of cells with this outcome.
-std::size_t count_of(const SuiteResults& results, Standing standing);
+std::size_t count_of(const SuiteResults& results, CellStatus standing);
 // Formats the number of cells with each outcome, the worst first.
-std::string counts_in_words(const SuiteResults& results);
+std::string describe_cell_counts(const SuiteResults& results);
 // Returns the meaning of the suite's exit code: "valid", "anomaly", "unknown", "environment
 // failure" ...
 std::string_view verdict_of(const SuiteResults& results);
 // Like `verdict_of`, but with the names that reports display: "invalid", "error" ...
 std::string_view outcome_name(const SuiteResults& results);
 // Returns the cells that neither passed nor showed their expected anomaly, the worst first.
-std::vector<const CellResult*> bad_news(const SuiteResults& results);
+std::vector<const CellResult*> failing_cells(const SuiteResults& results);
 
 }  // namespace faultrig

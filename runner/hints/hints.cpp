@@ -108,9 +108,9 @@ void add_simulation_hints(JudgedRun& run, const TargetManifest& manifest, const 
   hints = hints_about_other_seeds(run.record);
   const std::ptrdiff_t position = std::ssize(hints);
   add_untried_faults_hint(run);
-  Sightings sightings(manifest.leader_event, events_of(read_rules(manifest, run.record.plan)));
+  EventCoverage sightings(manifest.leader_event, events_of(read_rules(manifest, run.record.plan)));
   sightings.add(notes, run.record.faults, long_waits(run.history.operations()));
-  for (const NeverSeen& never : sightings.never_of_named(1)) {
+  for (const CoverageGap& never : sightings.gaps_of_named_events(1)) {
     hints.insert(hints.begin() + position,
                  fmt::format("never seen: {} (try {})", never.what, never.reached_by));
   }

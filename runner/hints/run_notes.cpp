@@ -6,7 +6,7 @@
 namespace faultrig {
 
 // FNV-1a.
-std::uint64_t hash_of_word(std::string_view word) {
+std::uint64_t stable_name_hash(std::string_view word) {
   std::uint64_t hash = 0xcbf29ce484222325ULL;
   for (const char c : word) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3ULL;
   return hash;
@@ -26,7 +26,7 @@ std::uint64_t mark_of_field(std::string_view name) {
 
 }  // namespace
 
-std::uint32_t NoteTaker::place_of(Kind kind, std::string_view word) {
+std::uint32_t CoverageRecorder::place_of(Kind kind, std::string_view word) {
   const auto is_same_literal = [&](const Known& known) {
     return known.literal.data() == word.data() && known.literal.size() == word.size() &&
            known.kind == kind;
@@ -41,7 +41,7 @@ std::uint32_t NoteTaker::place_of(Kind kind, std::string_view word) {
   constexpr std::size_t max_names = 200;
   if (known == known_.end() && known_.size() == max_names) return max_names - 1;
   if (known == known_.end()) {
-    constexpr std::string_view before[] = {"", RunNotes::of_messages, "error "};
+    constexpr std::string_view before[] = {"", RunNotes::message_prefix, "error "};
     notes_.names.push_back(std::string(before[static_cast<std::size_t>(kind)]) + std::string(word));
     notes_.times.push_back(0);
     known = known_.insert(known_.end(), Known{word, std::string(word), kind});
@@ -50,8 +50,8 @@ std::uint32_t NoteTaker::place_of(Kind kind, std::string_view word) {
   return static_cast<std::uint32_t>(known - known_.begin());
 }
 
-void NoteTaker::compare(const Numbers& numbers, const std::vector<Numbers>& before,
-                        RunNote& note) const {
+void CoverageRecorder::compare(const Numbers& numbers, const std::vector<Numbers>& before,
+                               RunNote& note) const {
   for (std::size_t name = 0; name < before.size(); ++name) {
     for (std::size_t i = 0; i < numbers.count; ++i) {
       const auto& then = before[name];
@@ -63,12 +63,12 @@ void NoteTaker::compare(const Numbers& numbers, const std::vector<Numbers>& befo
       const auto comparison = now < same_field->number    ? RunNote::Comparison::lower
                               : now == same_field->number ? RunNote::Comparison::same
                                                           : RunNote::Comparison::higher;
-      note.comparisons |= static_cast<std::uint64_t>(comparison) << RunNote::place_of(i, name);
+      note.comparisons |= static_cast<std::uint64_t>(comparison) << RunNote::bit_offset(i, name);
     }
   }
 }
 
-void NoteTaker::add(Time now, std::size_t node, std::uint32_t name, const Numbers& numbers) {
+void CoverageRecorder::add(Time now, std::size_t node, std::uint32_t name, const Numbers& numbers) {
   if (node >= last_.size()) last_.resize(node + 1);
   std::vector<Numbers>& last = last_[node];
   if (++notes_.times[name] <= RunNotes::max_per_name) {
@@ -85,7 +85,7 @@ void NoteTaker::add(Time now, std::size_t node, std::uint32_t name, const Number
   last[name] = numbers;
 }
 
-NoteTaker::Numbers NoteTaker::numbers_in(const Value& fields) {
+CoverageRecorder::Numbers CoverageRecorder::numbers_in(const Value& fields) {
   Numbers numbers;
   if (!fields.is_map()) return numbers;
   for (const auto& [name, value] : fields.as_map()) {
@@ -96,23 +96,23 @@ NoteTaker::Numbers NoteTaker::numbers_in(const Value& fields) {
   return numbers;
 }
 
-void NoteTaker::on_message(Time now, std::size_t, std::size_t node, const Value& body) {
+void CoverageRecorder::on_message(Time now, std::size_t, std::size_t node, const Value& body) {
   const Value* const type = body.is_map() ? body.find("type") : nullptr;
   if (type == nullptr || !type->is_string()) return;
   add(now, node, place_of(Kind::message, type->as_string()), numbers_in(body));
 }
 
-void NoteTaker::on_answer(Time now, std::size_t node, const Value& body) {
+void CoverageRecorder::on_answer(Time now, std::size_t node, const Value& body) {
   const Value* const code = body.is_map() ? body.find("code") : nullptr;
   if (code == nullptr || !code->is_integer()) return;
   add(now, node, place_of(Kind::refusal, std::to_string(code->as_integer())), {});
 }
 
-void NoteTaker::on_trace(Time now, std::size_t node, const TraceEffect& said) {
+void CoverageRecorder::on_trace(Time now, std::size_t node, const TraceEffect& said) {
   add(now, node, place_of(Kind::event, said.event), numbers_in(said.fields));
 }
 
-void NoteTaker::on_trace(Time now, std::size_t node, const NumbersEffect& said) {
+void CoverageRecorder::on_trace(Time now, std::size_t node, const NumbersEffect& said) {
   Numbers numbers;
   numbers.count = std::min(said.count, RunNote::max_numbers);
   for (std::size_t i = 0; i < numbers.count; ++i) {
@@ -121,7 +121,7 @@ void NoteTaker::on_trace(Time now, std::size_t node, const NumbersEffect& said) 
   add(now, node, place_of(Kind::event, said.event), numbers);
 }
 
-void NoteTaker::on_life(Time now, std::size_t node, bool begins) {
+void CoverageRecorder::on_life(Time now, std::size_t node, bool begins) {
   add(now, node, place_of(Kind::event, begins ? RunNotes::node_starts : RunNotes::node_ends), {});
 }
 

@@ -32,10 +32,10 @@ struct RunNote {
 
   enum class Comparison : std::uint8_t { none, lower, same, higher };
   Comparison comparison(std::size_t number, std::size_t name_before) const {
-    return static_cast<Comparison>(comparisons >> place_of(number, name_before) & 3);
+    return static_cast<Comparison>(comparisons >> bit_offset(number, name_before) & 3);
   }
   // Returns the bit offset of a result in `comparisons`.
-  static constexpr std::size_t place_of(std::size_t number, std::size_t name_before) {
+  static constexpr std::size_t bit_offset(std::size_t number, std::size_t name_before) {
     return 2 * (name_before * max_numbers + number);
   }
 };
@@ -46,18 +46,18 @@ struct RunNotes {
   std::vector<RunNote> notes;        // ascending in time; the first `max_per_name` of each
 
   // The prefix of the names of messages.
-  static constexpr std::string_view of_messages = "message ";
+  static constexpr std::string_view message_prefix = "message ";
   static constexpr std::string_view node_starts = "a node starts", node_ends = "a node ends";
   static constexpr std::uint64_t max_per_name = 400;
   // Returns whether `notes` has every occurrence of this name.
-  bool is_whole(std::size_t name) const { return times[name] <= max_per_name; }
+  bool is_complete(std::size_t name) const { return times[name] <= max_per_name; }
 };
 
 // Returns a hash that is the same on every host.
-std::uint64_t hash_of_word(std::string_view word);
+std::uint64_t stable_name_hash(std::string_view word);
 
 // Listens to a run and collects its RunNotes.
-class NoteTaker final : public sim::RunListener {
+class CoverageRecorder final : public sim::RunListener {
  public:
   void on_message(Time now, std::size_t from, std::size_t node, const Value& body) override;
   void on_answer(Time now, std::size_t node, const Value& body) override;

@@ -18,7 +18,7 @@ constexpr std::string_view leader_change = "a leader change";
 struct CircumstanceWords {
   std::string_view circumstance, words, reached_by;
 };
-constexpr CircumstanceWords circumstance_words[Sightings::circumstance_count] = {
+constexpr CircumstanceWords circumstance_words[EventCoverage::circumstance_count] = {
     {waiting, "while a client waited", "--rate 1000"},
     {"partition", "during a partition", "--faults partition"},
     {"kill", "while a node was down", "--faults kill"},
@@ -33,7 +33,7 @@ constexpr CircumstanceWords circumstance_words[Sightings::circumstance_count] = 
 // One bit for each of circumstance_words.
 using Circumstances = std::uint32_t;
 
-void count(Circumstances there, Sightings::Counts& counts) {
+void count(Circumstances there, EventCoverage::Counts& counts) {
   for (std::size_t i = 0; i < counts.size(); ++i) counts[i] += there >> i & 1;
 }
 
@@ -92,8 +92,8 @@ std::vector<CircumstanceSpan> spans_of(const std::vector<FaultRecord>& faults,
 
 }  // namespace
 
-std::string Sightings::name_of(const std::string& event) {
-  constexpr std::string_view message = RunNotes::of_messages, error = "error ";
+std::string EventCoverage::name_of(const std::string& event) {
+  constexpr std::string_view message = RunNotes::message_prefix, error = "error ";
   if (event.starts_with(message))
     return fmt::format("a message `{}`", event.substr(message.size()));
   if (event.starts_with(error)) return "an answer with " + event;
@@ -101,8 +101,8 @@ std::string Sightings::name_of(const std::string& event) {
   return is_phrase ? event : fmt::format("`{}`", event);
 }
 
-void Sightings::add(const RunNotes& notes, const std::vector<FaultRecord>& faults,
-                    const std::vector<std::pair<Time, Time>>& waits) {
+void EventCoverage::add(const RunNotes& notes, const std::vector<FaultRecord>& faults,
+                        const std::vector<std::pair<Time, Time>>& waits) {
   ++runs_;
   const std::vector<CircumstanceSpan> spans = spans_of(faults, waits);
   Circumstances there = 0;
@@ -128,24 +128,24 @@ void Sightings::add(const RunNotes& notes, const std::vector<FaultRecord>& fault
     Event& event =
         events_[name < notes.names.size() ? notes.names[name] : std::string(leader_change)];
     ++event.runs;
-    if (name < notes.names.size() && !notes.is_whole(name)) event.is_whole = false;
+    if (name < notes.names.size() && !notes.is_complete(name)) event.is_whole = false;
     if (name == notes.names.size() || !take_a_kill[name]) event.takes_a_kill = false;
     count(seen[name].second, event.under);
   }
 }
 
-std::vector<NeverSeen> Sightings::never_of_named(std::size_t most) const {
-  Sightings named = *this;
+std::vector<CoverageGap> EventCoverage::gaps_of_named_events(std::size_t most) const {
+  EventCoverage named = *this;
   std::erase_if(named.events_, [&](const auto& event) {
     return event.first != leader_change && std::ranges::count(expected_, event.first) == 0;
   });
   // That those of rules came at all is enough.
   for (auto& [name, event] : named.events_) event.is_whole = name == leader_change;
-  return named.never(most);
+  return named.coverage_gaps(most);
 }
 
-std::vector<NeverSeen> Sightings::never(std::size_t most) const {
-  std::vector<NeverSeen> all;
+std::vector<CoverageGap> EventCoverage::coverage_gaps(std::size_t most) const {
+  std::vector<CoverageGap> all;
   std::vector<std::string> expected = expected_;
   if (!leader_event_.empty()) expected.emplace_back(leader_change);
   for (const std::string& event : expected) {

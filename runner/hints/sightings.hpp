@@ -23,20 +23,20 @@
 namespace faultrig {
 
 // A situation that no run has covered, and the flags that make it more likely.
-struct NeverSeen {
+struct CoverageGap {
   std::string what;        // "a leader change while a node stood still"
   std::string reached_by;  // "--faults pause"
-  friend bool operator==(const NeverSeen&, const NeverSeen&) = default;
+  friend bool operator==(const CoverageGap&, const CoverageGap&) = default;
 };
 
 // Returns the periods in which clients waited long for a response, in ascending order.
 std::vector<std::pair<Time, Time>> long_waits(std::span<const Operation> operations);
 
 // Counts the runs in which each event coincided with each circumstance.
-class Sightings {
+class EventCoverage {
  public:
   // `leader_event` and `expected` are events that the system is known to log; may be empty.
-  Sightings(std::string leader_event, std::vector<std::string> expected)
+  EventCoverage(std::string leader_event, std::vector<std::string> expected)
       : leader_event_(std::move(leader_event)), expected_(std::move(expected)) {}
 
   // Adds one run. `waits` comes from `long_waits`.
@@ -45,11 +45,11 @@ class Sightings {
 
   // Returns up to `most` gaps in coverage: first what never occurred, then pairs of an event and a
   // circumstance that were both frequent but never coincided.
-  std::vector<NeverSeen> never(std::size_t most) const;
+  std::vector<CoverageGap> coverage_gaps(std::size_t most) const;
 
-  // Like `never`, but only for the events that the manifest names. This suits a single run, which
-  // leaves most other pairs uncovered.
-  std::vector<NeverSeen> never_of_named(std::size_t most) const;
+  // Like `coverage_gaps`, but only for the events that the manifest names. This suits a single run,
+  // which leaves most other pairs uncovered.
+  std::vector<CoverageGap> gaps_of_named_events(std::size_t most) const;
 
   // The circumstances are the families of faults, and waiting clients. Counts has a number of runs
   // for each.

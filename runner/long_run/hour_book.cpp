@@ -44,15 +44,15 @@ std::uint64_t bytes_on_disk(const std::filesystem::path& folder) {
 
 }  // namespace
 
-HourBook::HourBook(const RunFolder& folder, std::string title, bool is_quiet)
+HourlyReport::HourlyReport(const RunFolder& folder, std::string title, bool is_quiet)
     : folder_(folder.path()), title_(std::move(title)), is_quiet_(is_quiet) {}
 
-RunHooks HourBook::attach(RunParts& parts) {
+RunHooks HourlyReport::attach(RunParts& parts) {
   injector_ = &parts.injector;
   return {.on_event = true, .on_progress = true};
 }
 
-void HourBook::on_progress(const RunProgress& progress) {
+void HourlyReport::on_progress(const RunProgress& progress) {
   const bool is_main = progress.phase == RunPhase::main;
   if (is_main && !begun_) begun_ = progress.now;
   if (!begun_ || has_ended_) return;
@@ -61,24 +61,25 @@ void HourBook::on_progress(const RunProgress& progress) {
   has_ended_ = !is_main;
 }
 
-void HourBook::on_event(const Event& event) {
+void HourlyReport::on_event(const Event& event) {
   if (!begun_ || has_ended_) return;
-  Hour& hour = hours_.back();
+  HourStatistics& hour = hours_.back();
   if (event.type == EventType::fail) ++hour.failed;
   if (event.type == EventType::info) ++hour.unknown;
   if (event.type != EventType::ok) return;
   ++hour.ok;
   const std::int64_t second = (event.time - *begun_) / std::chrono::seconds(1);
-  if (role_of(event.f).changes && std::exchange(served_second_, second) != second) ++hour.served;
+  if (role_of(event.f).changes && std::exchange(served_second_, second) != second)
+    ++hour.available_seconds;
 }
 
-void HourBook::pass_time(Time now) {
+void HourlyReport::pass_time(Time now) {
   const std::int64_t passed = std::chrono::round<std::chrono::seconds>(now - *begun_).count();
   while (true) {
-    Hour& hour = hours_.back();
+    HourStatistics& hour = hours_.back();
     const std::int64_t own = passed - (hour.number - 1) * seconds_of_an_hour;
     hour.seconds = static_cast<std::uint64_t>(std::clamp<std::int64_t>(own, 0, seconds_of_an_hour));
-    hour.served = std::min(hour.served, hour.seconds);
+    hour.available_seconds = std::min(hour.available_seconds, hour.seconds);
     hour.faults = injector_->records().size() - earlier_faults_;
     if (own <= seconds_of_an_hour + 1) return;
     report_hour();
@@ -87,12 +88,12 @@ void HourBook::pass_time(Time now) {
   }
 }
 
-void HourBook::measure() {
+void HourlyReport::measure() {
   hours_.back().memory_bytes = peak_memory();
   hours_.back().disk_bytes = bytes_on_disk(folder_);
 }
 
-void HourBook::report_hour() {
+void HourlyReport::report_hour() {
   measure();
   lines_ += to_json(to_value(hours_.back())) + "\n";
   if (is_quiet_) return;
@@ -101,13 +102,13 @@ void HourBook::report_hour() {
   std::fflush(stderr);
 }
 
-void HourBook::write_page(const std::string& state) {
+void HourlyReport::write_page(const std::string& state) {
   measure();
   write_file(folder_ / "hours.html", hours_page(title_, state, hours_));
   write_file(folder_ / "hours.jsonl", lines_);
 }
 
-void HourBook::close(const std::string& state, RunRecord& record) {
+void HourlyReport::close(const std::string& state, RunRecord& record) {
   if (!begun_) return;
   report_hour();
   try {
@@ -117,10 +118,10 @@ void HourBook::close(const std::string& state, RunRecord& record) {
   }
 }
 
-std::vector<std::string> HourBook::doubts() const {
+std::vector<std::string> HourlyReport::doubts() const {
   std::vector<std::string> doubts;
-  for (const Hour& hour : hours_) {
-    const std::string why = why_too_seldom(hour.served, hour.seconds);
+  for (const HourStatistics& hour : hours_) {
+    const std::string why = why_too_few_updates(hour.available_seconds, hour.seconds);
     if (!why.empty()) doubts.push_back(fmt::format("in hour {} {}", hour.number, why));
   }
   return doubts;

@@ -13,9 +13,9 @@
 
 namespace faultrig {
 
-class HourBook final : public RunObserver {
+class HourlyReport final : public RunObserver {
  public:
-  HourBook(const RunFolder& folder, std::string title, bool is_quiet);
+  HourlyReport(const RunFolder& folder, std::string title, bool is_quiet);
 
   RunHooks attach(RunParts& parts) override;
   void on_event(const Event& event) override;
@@ -38,10 +38,10 @@ class HourBook final : public RunObserver {
   const FaultInjector* injector_ = nullptr;  // valid during the run
   std::optional<Time> begun_;                // when the main phase began
   bool has_ended_ = false;
-  std::vector<Hour> hours_ = {Hour()};  // the last one is the current hour
-  std::int64_t served_second_ = -1;     // the last second that was counted as served
-  std::size_t earlier_faults_ = 0;      // the number of faults in the finished hours
-  std::string lines_;                   // the contents of hours.jsonl
+  std::vector<HourStatistics> hours_ = {HourStatistics()};  // the last one is the current hour
+  std::int64_t served_second_ = -1;  // the last second that was counted as served
+  std::size_t earlier_faults_ = 0;   // the number of faults in the finished hours
+  std::string lines_;                // the contents of hours.jsonl
 };
 
 }  // namespace faultrig

@@ -68,29 +68,29 @@ void LongRun::look(Time now) {
     begun_ = now;
     hours_.write_page(state());
   } else if (!sifting_.valid()) {
-    if (now >= *begun_ + plan_.keep_last) begin_sifting(now);
+    if (now >= *begun_ + plan_.keep_last) begin_pruning(now);
   } else if (sifting_.wait_for(Duration{}) == std::future_status::ready) {
-    take_over(sifting_.get());
+    apply_pruning(sifting_.get());
     hours_.write_page(state());
   }
 }
 
 // Only what the last look has seen may go, so that whatever this one finds has its surroundings.
-void LongRun::begin_sifting(Time now) {
+void LongRun::begin_pruning(Time now) {
   const Time before = *std::exchange(begun_, now);
   traces_.mark();
   std::error_code missing;  // then reading says so
   const std::uintmax_t bytes = std::filesystem::file_size(history_, missing);
   sifting_ = std::async(std::launch::async, [this, before, bytes] {
     const std::string text = read_file(history_);
-    Sifted sifted =
-        sift(std::string_view(text).substr(0, bytes), workload_, before, budget_of(plan_));
+    PruneResult sifted = check_and_prune(std::string_view(text).substr(0, bytes), workload_, before,
+                                         budget_of(plan_));
     if (sifted.dropped > 0) write_file(sifted_, std::exchange(sifted.text, {}));
     return sifted;
   });
 }
 
-void LongRun::take_over(Sifted sifted) {
+void LongRun::apply_pruning(PruneResult sifted) {
   const std::vector<std::string> lines = std::exchange(meanwhile_, {});
   anomaly_ = sifted.anomaly;
   if (!anomaly_.empty()) return;
@@ -106,7 +106,7 @@ void LongRun::take_over(Sifted sifted) {
   file_.emplace(history_);
   numbers_ = sifted.numbers;
   traces_.cut();
-  dropped_.until = sifted.whole_from;
+  dropped_.until = sifted.complete_from;
   dropped_.operations += sifted.dropped;
   for (const std::string& doubt : sifted.doubts) {
     if (dropped_.doubts.size() == max_doubts) break;

@@ -37,8 +37,8 @@ class LongRun final : public RunObserver {
  private:
   void store(const std::string& line);
   void look(Time now);
-  void begin_sifting(Time now);
-  void take_over(Sifted sifted);
+  void begin_pruning(Time now);
+  void apply_pruning(PruneResult sifted);
   std::string state() const;
 
   const RunPlan& plan_;
@@ -47,15 +47,15 @@ class LongRun final : public RunObserver {
   std::filesystem::path history_, sifted_;
   std::optional<LineFile> file_;
   LineNumbers numbers_;
-  HourBook hours_;
-  TraceCutter traces_;
+  HourlyReport hours_;
+  TraceTrimmer traces_;
   std::optional<Time> begun_;           // the start of the last pruning, or of the main phase
   std::vector<std::string> meanwhile_;  // lines written since the pruning thread started
   DroppedRecord dropped_;
   Time checked_until_{};
   std::string anomaly_;
   std::optional<EnvironmentError> failure_;  // is thrown when the next line is stored
-  std::future<Sifted> sifting_;
+  std::future<PruneResult> sifting_;
 };
 
 }  // namespace faultrig

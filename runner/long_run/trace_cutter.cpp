@@ -32,11 +32,11 @@ std::uint64_t keep_end_of(const std::filesystem::path& file, std::uint64_t cut) 
 
 }  // namespace
 
-std::filesystem::path TraceCutter::file_of(const std::string& node) const {
+std::filesystem::path TraceTrimmer::file_of(const std::string& node) const {
   return run_ / "nodes" / node / node_log_names.back();
 }
 
-void TraceCutter::mark() {
+void TraceTrimmer::mark() {
   std::error_code missing;
   for (const auto& folder : std::filesystem::directory_iterator(run_ / "nodes", missing)) {
     const std::string node = folder.path().filename();
@@ -48,7 +48,7 @@ void TraceCutter::mark() {
   }
 }
 
-void TraceCutter::cut() {
+void TraceTrimmer::cut() {
   for (auto& [node, trace] : traces_) {
     std::error_code missing;
     const std::uintmax_t bytes = std::filesystem::file_size(file_of(node), missing);
@@ -60,7 +60,7 @@ void TraceCutter::cut() {
   }
 }
 
-void TraceCutter::close(Time until) const {
+void TraceTrimmer::close(Time until) const {
   std::map<std::string, std::int64_t> gone;
   for (const auto& [node, trace] : traces_) {
     std::error_code missing;
@@ -69,7 +69,7 @@ void TraceCutter::close(Time until) const {
   }
   std::map<std::pair<std::string, std::string>, Time> due;  // the next old time of each log
   std::string kept;
-  each_line({"", false, run_ / log_times_file, {{}}}, 0, [&](std::string_view line, Time) {
+  for_each_log_line({"", false, run_ / log_times_file, {{}}}, 0, [&](std::string_view line, Time) {
     if (!line.ends_with('}')) return;  // cut off by a full disk
     const Value length = parse_json(line);
     const std::string node = length.string_or("node", ""), file = length.string_or("file", "");

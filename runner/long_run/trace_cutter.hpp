@@ -15,9 +15,9 @@
 
 namespace faultrig {
 
-class TraceCutter {
+class TraceTrimmer {
  public:
-  explicit TraceCutter(std::filesystem::path run) : run_(std::move(run)) {}
+  explicit TraceTrimmer(std::filesystem::path run) : run_(std::move(run)) {}
 
   // Records the current size of each trace.
   void mark();

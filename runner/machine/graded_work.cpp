@@ -33,19 +33,19 @@ void give_same_time(const fs::path& path) {
 
 }  // namespace
 
-ProgramTime time_of_programs() {
-  const live::ProcessorTime time = live::processor_time_below();
+ProgramTime cpu_time_of_programs() {
+  const live::ProcessorTime time = live::descendant_cpu_time();
   return {time.worked, time.waited};
 }
 
-void end_programs() { live::end_all_children(); }
+void kill_child_programs() { live::kill_all_children(); }
 
 std::string new_secret() {
   std::random_device entropy;
   return fmt::format("{:08x}{:08x}", entropy(), entropy());
 }
 
-fs::path keep_for_machines(const fs::path& folder, const std::string& name) {
+fs::path cache_submission_for_vm(const fs::path& folder, const std::string& name) {
   const fs::path place = cache_folder() / "graded" / (name + ".work");
   if (!fs::exists(place)) {
     const live::WorkFolder beside(place.parent_path());
@@ -60,11 +60,11 @@ fs::path keep_for_machines(const fs::path& folder, const std::string& name) {
     if (!fs::exists(place))
       throw EnvironmentError("could not create", place.string(), error.value());
   }
-  live::keep_last_used(place, ".work", max_kept_works);
+  live::evict_least_recently_used(place, ".work", max_kept_works);
   return place / "node";
 }
 
-std::string what_machines_lack() {
+std::string why_vms_cannot_start() {
   for (const live::Probe& probe : live::probe_machine_backend(programs_folder())) {
     if (!probe.ok) return probe.why + ": " + probe.remedy;
   }

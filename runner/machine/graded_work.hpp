@@ -16,8 +16,8 @@ struct ProgramTime {
 };
 
 // These measure and kill all descendants of this process. Each may take some milliseconds.
-ProgramTime time_of_programs();
-void end_programs();
+ProgramTime cpu_time_of_programs();
+void kill_child_programs();
 
 // Returns a random token of 16 hexadecimal digits.
 std::string new_secret();
@@ -25,10 +25,10 @@ std::string new_secret();
 // Copies a submission into the user's cache, and returns the path of the copy. That path and the
 // files' timestamps depend only on `name`, so that VM images are reproducible. The caller may also
 // use the copy's parent folder. Throws EnvironmentError.
-std::filesystem::path keep_for_machines(const std::filesystem::path& folder,
-                                        const std::string& name);
+std::filesystem::path cache_submission_for_vm(const std::filesystem::path& folder,
+                                              const std::string& name);
 
 // Returns why deterministic VMs cannot start on this host and what to do, or "" if they can.
-std::string what_machines_lack();
+std::string why_vms_cannot_start();
 
 }  // namespace faultrig

@@ -86,7 +86,7 @@ std::string difference_of_folders(const fs::path& stored, const fs::path& now) {
   for (const auto& entry : fs::recursive_directory_iterator(now)) {
     const std::string name = entry.path().lexically_relative(now).string();
     if (!entry.is_regular_file() || name == "machine.json") continue;
-    if (is_told_anew(stored, name)) continue;
+    if (was_report_rewritten(stored, name)) continue;
     if (text_of(stored / name) != read_file(entry.path())) others.push_back(name);
   }
   std::ranges::sort(others);
@@ -95,10 +95,10 @@ std::string difference_of_folders(const fs::path& stored, const fs::path& now) {
                      fmt::join(others, ", "));
 }
 
-MachineOutcome repeat_into(const fs::path& folder, const live::MachineParts& parts,
-                           const StoredRun& stored, const Interruption& interruption) {
-  MachineOutcome outcome = carry_out(
-      {parts, stored.plan, stored.repeat_with, folder, false, past_in_machine(stored.folder),
+VmOutcome repeat_into(const fs::path& folder, const live::VmConfig& parts, const StoredRun& stored,
+                      const Interruption& interruption) {
+  VmOutcome outcome = execute_in_vm(
+      {parts, stored.plan, stored.repeat_with, folder, false, branch_prefix_of(stored.folder),
        stages_in(stored.folder, "course")},
       [](std::string_view) {}, [&] { return interruption.cancellation().reason().why; });
   if (!outcome.end.why.empty() && interruption.cancellation().reason().why.empty()) {
@@ -115,9 +115,9 @@ bool is_cached(const fs::path& file, const std::string& digest) {
 }
 
 // Nothing has to be made or fetched where image and kernel are still here, or came in a bundle.
-std::optional<live::MachineParts> same_machine(const Value& was) {
+std::optional<live::VmConfig> same_machine(const Value& was) {
   if (!was.is_map()) return std::nullopt;
-  live::MachineParts parts;
+  live::VmConfig parts;
   parts.cache = cache_folder() / "machine";
   parts.gate = live::gate_library(programs_folder());
   parts.memory_mb = static_cast<int>(was.integer_or("memory_mb", parts.memory_mb));
@@ -133,22 +133,22 @@ std::optional<live::MachineParts> same_machine(const Value& was) {
                               : fs::exists(parts.kernel.image);
   if (!is_cached(parts.image.file, image) || !has_kernel) return std::nullopt;
   parts.image.bytes = fs::file_size(parts.image.file);
-  live::expect_room_for_machine(parts.memory_mb, 1, parts.cache);
+  live::require_vm_resources(parts.memory_mb, 1, parts.cache);
   return parts;
 }
 
 }  // namespace
 
-live::MachineParts machine_of(const StoredRun& stored) {
+live::VmConfig stored_vm_config(const StoredRun& stored) {
   const Value was = ingredients_of(stored.folder);
-  if (std::optional<live::MachineParts> same = same_machine(was)) return *std::move(same);
+  if (std::optional<live::VmConfig> same = same_machine(was)) return *std::move(same);
   if (locate_target(stored.stored_target, fs::canonical(stored.folder)) != stored.stored_target) {
     throw EnvironmentError("cannot find", "the run's VM image in the cache", 0,
                            "it cannot be rebuilt from a target that has moved; unpack the run's "
                            "bundle, or make one with `faultrig bundle` where the run was made");
   }
   const RunPlan plan = read_plan_file((stored.folder / "plan.toml").string());
-  live::MachineParts parts = machine_for(resolve_plan(plan, PlanSource::file, *plan.seed), 1);
+  live::VmConfig parts = prepare_vm(resolve_plan(plan, PlanSource::file, *plan.seed), 1);
   const std::string kernel = was.string_or("kernel", "");
   if (!kernel.empty() && kernel != parts.kernel.package) {
     unpacked_packages({kernel}, "Debian keeps old kernels at snapshot.debian.org");
@@ -161,24 +161,24 @@ live::MachineParts machine_of(const StoredRun& stored) {
   return parts;
 }
 
-live::RequestLog past_in_machine(const fs::path& run) { return stages_in(run, "past"); }
+live::RequestLog branch_prefix_of(const fs::path& run) { return stages_in(run, "past"); }
 
-live::RequestLog request_log_in_vm(const StoredRun& stored, const live::MachineParts& parts) {
+live::RequestLog request_log_in_vm(const StoredRun& stored, const live::VmConfig& parts) {
   live::RequestLog course = stages_in(stored.folder, "course");
   if (!course.empty()) return course;
-  if (!past_in_machine(stored.folder).empty()) {
+  if (!branch_prefix_of(stored.folder).empty()) {
     throw UsageError(fmt::format("`{}` does not record all the inputs of its VM",
                                  visible_line(stored.folder.string())),
                      "name the original run instead");
   }
-  return past_until(live::MachineMoment::max(), parts, stored.plan, stored.repeat_with);
+  return past_until(live::SnapshotTime::max(), parts, stored.plan, stored.repeat_with);
 }
 
-std::string other_ingredients(const StoredRun& stored, const live::MachineParts& parts) {
+std::string changed_vm_dependencies(const StoredRun& stored, const live::VmConfig& parts) {
   const Value was = ingredients_of(stored.folder);
   if (!was.is_map()) return "the stored run does not record what it depended on\n";
   std::string text;
-  for (const auto& [name, now] : live::ingredients(parts)) {
+  for (const auto& [name, now] : live::vm_input_digests(parts)) {
     const std::string then = was.string_or(name, "unknown");
     if (then == now) continue;
     text +=
@@ -192,18 +192,18 @@ bool was_in_machine(const StoredRun& run) {
 }
 
 ExitCode replay_in_machine(const StoredRun& stored, bool compare, const OutputOptions& output) {
-  const live::MachineParts parts = machine_of(stored);
+  const live::VmConfig parts = stored_vm_config(stored);
   const std::string name = visible_line(stored.folder.string());
-  const std::string others = compare ? "" : other_ingredients(stored, parts);
+  const std::string others = compare ? "" : changed_vm_dependencies(stored, parts);
   if (!others.empty()) {
     fmt::print(stderr,
                "{} may run differently here:\n"
                "{}{}\n",
-               name, others, way_to_same_machine);
+               name, others, same_vm_advice);
   }
   const live::WorkFolder again(parts.cache), once_more(parts.cache);
   const Interruption interruption;
-  const MachineOutcome outcome = repeat_into(again.path(), parts, stored, interruption);
+  const VmOutcome outcome = repeat_into(again.path(), parts, stored, interruption);
   fs::path before = stored.folder;
   if (compare && interruption.cancellation().reason().why.empty()) {
     repeat_into(once_more.path(), parts, stored, interruption);
@@ -227,7 +227,7 @@ ExitCode replay_in_machine(const StoredRun& stored, bool compare, const OutputOp
   if (output.html) write_file(*output.html, read_file(again.path() / "report.html"));
   if (!output.quiet) {
     fmt::print("\n");
-    say_words(outcome, stored.plan, stored.folder, false);
+    print_vm_output(outcome, stored.plan, stored.folder, false);
   }
   return static_cast<ExitCode>(outcome.end.exit_code);
 }

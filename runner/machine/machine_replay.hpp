@@ -16,18 +16,18 @@ bool was_in_machine(const StoredRun& run);
 
 // Returns the VM configuration for a stored run, with the kernel and the image that it names if
 // they are still cached or can be fetched.
-live::MachineParts machine_of(const StoredRun& stored);
+live::VmConfig stored_vm_config(const StoredRun& stored);
 // Returns the request log up to the point at which this run branched off another one. It is empty
 // if the run is not a branch.
-live::RequestLog past_in_machine(const std::filesystem::path& run);
+live::RequestLog branch_prefix_of(const std::filesystem::path& run);
 // Returns all requests that the run's VM received. Throws UsageError if they are not known.
-live::RequestLog request_log_in_vm(const StoredRun& stored, const live::MachineParts& parts);
+live::RequestLog request_log_in_vm(const StoredRun& stored, const live::VmConfig& parts);
 
 // Returns a line for each dependency of the stored run that differs in `parts`, or "" if the run
 // will be reproduced.
-std::string other_ingredients(const StoredRun& stored, const live::MachineParts& parts);
+std::string changed_vm_dependencies(const StoredRun& stored, const live::VmConfig& parts);
 // Advice on how to get the VM that a run was made in.
-inline constexpr const char* way_to_same_machine =
+inline constexpr const char* same_vm_advice =
     "run `faultrig bundle RUN` where the run was made to get its image and kernel; "
     "snapshot.debian.org has every version of QEMU";
 

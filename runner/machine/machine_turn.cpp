@@ -24,36 +24,36 @@ std::int64_t moment_in(const Value& request) {
 
 }  // namespace
 
-MachineTurn::MachineTurn()
+VmBranchPoint::VmBranchPoint()
     : repeat_with_(live::repeated_from_outside().value_or("")),
       moment_(moment_in(parse_json(live::read_request()))) {}
 
-const RunPlan& MachineTurn::attach_to(RunContext& context, const Experiment& begun) {
+const RunPlan& VmBranchPoint::install_hooks(RunContext& context, const Experiment& begun) {
   followed_ = begun.plan;
-  context.chance = &reseeding_;
+  context.draw_log = &reseeding_;
   // A script of operations comes to its end, and the run with it; no other schedule may wait.
   if (!begun.plan.workload_script.empty()) return followed_;
   unused_.emplace(begun.manifest.leader_event);
-  context.faults_ahead = [this, cluster = &context.cluster](GeneratorPtr schedule) {
-    return taken_over(std::move(schedule),
-                      [this, cluster](Time now) { return look(now, *cluster); });
+  context.wrap_faults = [this, cluster = &context.cluster](GeneratorPtr schedule) {
+    return replaceable_schedule(std::move(schedule),
+                                [this, cluster](Time now) { return branch_if_due(now, *cluster); });
   };
   return followed_;
 }
 
-RunHooks MachineTurn::attach(RunParts&) { return {.on_event = true}; }
+RunHooks VmBranchPoint::attach(RunParts&) { return {.on_event = true}; }
 
-void MachineTurn::on_event(const Event& event) {
+void VmBranchPoint::on_event(const Event& event) {
   if (event.type == EventType::ok) first_answer_ = std::min(first_answer_, event.time.count());
 }
 
-std::optional<GeneratorPtr> MachineTurn::look(Time now, Cluster& cluster) {
+std::optional<GeneratorPtr> VmBranchPoint::branch_if_due(Time now, Cluster& cluster) {
   if (now.count() < std::max(first_answer_, moment_)) return std::nullopt;
   live::stop_for_snapshot();
   const Value request = parse_json(live::read_request());
   const std::string seed = request.string_or("seed", "");  // in hexadecimal digits
   live::seed_kernel(seed);
-  reseeding_.turn(std::stoull(seed.substr(0, 16), nullptr, 16));
+  reseeding_.reseed(std::stoull(seed.substr(0, 16), nullptr, 16));
   moment_ = moment_in(request);
   write_file(followed_.file, request.string_or("plan", ""));
   became_ = resolve_plan(read_plan_file(followed_.file), PlanSource::file, 0);
@@ -63,7 +63,7 @@ std::optional<GeneratorPtr> MachineTurn::look(Time now, Cluster& cluster) {
   return make_nemesis(became_->faults, *plan.seed, cluster, *unused_, {}, &reseeding_).schedule;
 }
 
-void MachineTurn::note_in(RunRecord& record) {
+void VmBranchPoint::note_in(RunRecord& record) {
   record.repeat_with = repeat_with_;
   if (!became_) return;
   // What a workload in a file needs lies in the folder by now.

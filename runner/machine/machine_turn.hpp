@@ -18,20 +18,20 @@
 
 namespace faultrig {
 
-class MachineTurn final : public RunObserver {
+class VmBranchPoint final : public RunObserver {
  public:
-  MachineTurn();
+  VmBranchPoint();
 
   // Installs hooks in `context` through which a branch replaces the random numbers and the schedule
   // of faults. Returns the plan to run, which lives as long as this object. Its random faults are
   // cleared if a script takes over, so that the run does not wait for them.
-  const RunPlan& attach_to(RunContext& context, const Experiment& begun);
+  const RunPlan& install_hooks(RunContext& context, const Experiment& begun);
   RunHooks attach(RunParts& parts) override;
   void on_event(const Event& event) override;
   void note_in(RunRecord& record) override;
 
  private:
-  std::optional<GeneratorPtr> look(Time now, Cluster& cluster);
+  std::optional<GeneratorPtr> branch_if_due(Time now, Cluster& cluster);
 
   std::string repeat_with_;  // the command that repeats the run from outside the VM
   RunPlan followed_;

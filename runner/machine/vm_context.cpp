@@ -34,7 +34,7 @@ namespace faultrig {
 
 // Returns the host's files that the VM's image needs, judging by the commands of the plan and the
 // manifest. Fetches the kernel and packages if necessary. Throws EnvironmentError.
-live::ImageParts machine_files(const Experiment& experiment);
+live::VmImageContents machine_files(const Experiment& experiment);
 
 namespace {
 
@@ -42,15 +42,15 @@ namespace fs = std::filesystem;
 
 constexpr std::uintmax_t largest_folder = std::uintmax_t{1} << 30;
 
-live::MachineKernel machine_kernel() {
+live::GuestKernel machine_kernel() {
   const fs::path packages = cache_folder() / "packages";
-  live::MachineKernel kernel = live::find_kernel(packages);
+  live::GuestKernel kernel = live::find_kernel(packages);
   if (!kernel.package.empty()) return kernel;
   const std::string metapackage = "linux-image-cloud-amd64";
   const std::string remedy =
       "--backend vm needs the package sources of Debian 12 or 13; on another distribution, run "
       "faultrig in a Debian container";
-  const std::string name = package_behind(metapackage);
+  const std::string name = resolve_metapackage(metapackage);
   if (name.empty()) throw EnvironmentError("cannot find", "the package " + metapackage, 0, remedy);
   unpacked_packages({name}, remedy);
   kernel = live::find_kernel(packages, name);
@@ -123,14 +123,14 @@ bool is_of_system(const fs::path& path) {
 }
 
 // A script may use what lies beside it, and so may a manifest.
-void take_folder_of(const fs::path& file, live::ImageParts& parts) {
+void take_folder_of(const fs::path& file, live::VmImageContents& parts) {
   const fs::path folder = file.parent_path();
   const auto holds_it = [&](const fs::path& taken) {
     return std::ranges::mismatch(taken, folder).in1 == taken.end();
   };
   if (std::ranges::any_of(parts.folders, holds_it)) return;
   std::uintmax_t bytes = 0;
-  for (const fs::path& below : live::files_below(folder)) {
+  for (const fs::path& below : live::files_for_image(folder)) {
     std::error_code error;
     if (fs::is_regular_file(below, error)) bytes += fs::file_size(below, error);
     if (bytes <= largest_folder) continue;
@@ -141,7 +141,7 @@ void take_folder_of(const fs::path& file, live::ImageParts& parts) {
   parts.folders.push_back(folder);
 }
 
-void take_file(const fs::path& file, live::ImageParts& parts) {
+void take_file(const fs::path& file, live::VmImageContents& parts) {
   std::error_code error;
   if (!file.is_absolute() || !fs::is_regular_file(file, error)) return;
   parts.files.push_back(file);
@@ -153,7 +153,7 @@ void take_file(const fs::path& file, live::ImageParts& parts) {
 
 // The VM has the scripts of the bundled recipes, but not the programs that they call.
 void take_programs_of_recipe_script(const std::string& argument, const TargetManifest& manifest,
-                                    live::ImageParts& parts) {
+                                    live::VmImageContents& parts) {
   constexpr std::string_view beside = "{manifest}/";
   if (!argument.starts_with(beside) || !argument.ends_with(".sh")) return;
   const std::string script =
@@ -216,7 +216,7 @@ constexpr const char* junit_name = "asked.junit";
 
 // What the machine's kernel and programs need beside its files, which are in memory twice while it
 // boots.
-int memory_for(const live::MachineImage& image) {
+int memory_for(const live::VmImage& image) {
   const int image_mb = static_cast<int>(image.bytes >> 20);
   return (768 + 5 * image_mb / 2 + 255) / 256 * 256;
 }
@@ -234,9 +234,9 @@ std::chrono::seconds budget_for(const RunPlan& plan) {
 
 // What is asked of it is the same for one run however much of it is wanted here: the first word
 // that is printed or not would make another run.
-live::MachineRequest request_for(const MachineTask& task, live::MachineMoment moment) {
+live::VmRequest request_for(const VmTask& task, live::SnapshotTime moment) {
   const RunPlan& plan = task.plan;
-  live::MachineRequest request;
+  live::VmRequest request;
   request.moment = moment;
   request.preempts = live::machine_options(plan).preempts;
   request.seed = *plan.seed;
@@ -251,7 +251,7 @@ live::MachineRequest request_for(const MachineTask& task, live::MachineMoment mo
                      runs_place,
                      "--junit",
                      fmt::format("{}/{}", request.results, junit_name)};
-  if (task.tells_ladder) request.command.emplace_back("--ladder");  // comes last of all
+  if (task.prints_ladder) request.command.emplace_back("--ladder");  // comes last of all
   request.environment = {{"PATH", live::guest_path},
                          {"HOME", "/root"},
                          {"LANG", "C.UTF-8"},
@@ -278,25 +278,25 @@ RunPlan common_plan(RunPlan plan) {
   return plan;
 }
 
-live::RequestLog request_log_of(const MachineTask& task,
-                                live::MachineMoment end = live::MachineMoment::max()) {
-  if (!task.course.empty()) return task.course;
+live::RequestLog request_log_of(const VmTask& task,
+                                live::SnapshotTime end = live::SnapshotTime::max()) {
+  if (!task.request_log.empty()) return task.request_log;
   live::RequestLog course = task.past;
-  const live::MachineOptions options = live::machine_options(task.plan);
+  const live::VmOptions options = live::machine_options(task.plan);
   if (course.empty()) {
     if (!options.starts_healthy) return {live::text_of(request_for(task, end))};
     const RunPlan common = common_plan(task.plan);
-    const MachineTask before{task.parts, common, "", task.folder, task.tells_ladder};
-    course.push_back(live::text_of(request_for(before, live::MachineMoment::zero())));
+    const VmTask before{task.parts, common, "", task.folder, task.prints_ladder};
+    course.push_back(live::text_of(request_for(before, live::SnapshotTime::zero())));
   }
   const std::uint64_t seed = options.branch_seed > 0 ? options.branch_seed : *task.plan.seed;
   course.push_back(
-      live::text_of(live::MachineBranch{seed, to_toml(task.plan), task.repeat_with, end}));
+      live::text_of(live::VmBranchRequest{seed, to_toml(task.plan), task.repeat_with, end}));
   return course;
 }
 
-void note_machine(const MachineTask& task, const live::RequestLog& course) {
-  const live::MachineParts& parts = task.parts;
+void note_machine(const VmTask& task, const live::RequestLog& course) {
+  const live::VmConfig& parts = task.parts;
   const fs::path& folder = task.folder;
   Value::Map fields;
   const fs::path history = folder / "history.jsonl";
@@ -304,7 +304,8 @@ void note_machine(const MachineTask& task, const live::RequestLog& course) {
     fields.emplace_back("history", Value(live::sha256_of_file(history)));
   }
   fields.emplace_back("memory_mb", Value(parts.memory_mb));
-  for (const auto& [name, text] : live::ingredients(parts)) fields.emplace_back(name, Value(text));
+  for (const auto& [name, text] : live::vm_input_digests(parts))
+    fields.emplace_back(name, Value(text));
   fields.emplace_back("course", Value(Value::List(course.begin(), course.end())));
   if (!task.past.empty()) {
     fields.emplace_back("past", Value(Value::List(task.past.begin(), task.past.end())));
@@ -313,10 +314,10 @@ void note_machine(const MachineTask& task, const live::RequestLog& course) {
 }
 
 // The plan.toml of a stored run has the record of its VM beside it.
-void warn_if_image_changed(const RunPlan& plan, const live::MachineImage& image) {
+void warn_if_image_changed(const RunPlan& plan, const live::VmImage& image) {
   const fs::path file = plan.file;
   if (file.filename() != "plan.toml") return;
-  const Value stored = stored_value(file.parent_path() / "machine.json");
+  const Value stored = read_optional_json(file.parent_path() / "machine.json");
   if (!stored.is_map() || stored.string_or("image", image.digest) == image.digest) return;
   fmt::print(stderr,
              "the VM image has changed since that run, so its seed may give a different run\n");
@@ -324,10 +325,10 @@ void warn_if_image_changed(const RunPlan& plan, const live::MachineImage& image)
 
 }  // namespace
 
-live::ImageParts machine_files(const Experiment& experiment) {
+live::VmImageContents machine_files(const Experiment& experiment) {
   const std::vector<std::vector<std::string>> commands = all_commands(experiment);
   for (const std::vector<std::string>& command : commands) reject_unsupported_in_vm(command);
-  live::ImageParts parts;
+  live::VmImageContents parts;
   parts.kernel = machine_kernel();
   parts.programs = programs_folder();
   parts.targets = targets_folder();
@@ -350,16 +351,16 @@ live::ImageParts machine_files(const Experiment& experiment) {
   return parts;
 }
 
-live::MachineParts machine_for(const Experiment& experiment, int machines) {
-  const live::MachineOptions options = live::machine_options(experiment.plan);
-  live::MachineParts parts;
+live::VmConfig prepare_vm(const Experiment& experiment, int machines) {
+  const live::VmOptions options = live::machine_options(experiment.plan);
+  live::VmConfig parts;
   parts.cache = cache_folder() / "machine";
   parts.gate = live::gate_library(programs_folder());
-  live::expect_room_for_machine(
-      options.memory_mb > 0 ? options.memory_mb : live::default_machine_mb, machines, parts.cache);
-  const std::string doubt = live::doubt_about_emulator();
+  live::require_vm_resources(options.memory_mb > 0 ? options.memory_mb : live::default_vm_memory_mb,
+                             machines, parts.cache);
+  const std::string doubt = live::untested_emulator_warning();
   if (!doubt.empty()) fmt::print(stderr, "{}\n", doubt);
-  const live::ImageParts files = machine_files(experiment);
+  const live::VmImageContents files = machine_files(experiment);
   parts.kernel = files.kernel;
   parts.image = live::make_image(files, parts.cache);
   warn_if_image_changed(experiment.plan, parts.image);
@@ -371,19 +372,18 @@ live::MachineParts machine_for(const Experiment& experiment, int machines) {
                     parts.image.bytes >> 20),
         fmt::format("omit vm.memory_mb to use the default of {}", memory_for(parts.image)));
   }
-  live::expect_room_for_machine(parts.memory_mb, machines, parts.cache);
+  live::require_vm_resources(parts.memory_mb, machines, parts.cache);
   return parts;
 }
 
-MachineOutcome carry_out(const MachineTask& task,
-                         const std::function<void(std::string_view)>& errors,
-                         const std::function<std::string()>& should_stop) {
+VmOutcome execute_in_vm(const VmTask& task, const std::function<void(std::string_view)>& errors,
+                        const std::function<std::string()>& should_stop) {
   write_file(task.folder / "plan.toml", to_toml(task.plan));  // where the machine gives none
   const std::chrono::seconds budget = budget_for(task.plan);
   const auto deadline = Clock::now() + budget;
-  MachineOutcome outcome;
-  live::MachineWatch watch;
-  watch.output = [&](std::string_view text) { outcome.words += text; };
+  VmOutcome outcome;
+  live::VmCallbacks watch;
+  watch.output = [&](std::string_view text) { outcome.output += text; };
   watch.errors = errors;
   watch.should_stop = [&]() -> std::string {
     if (Clock::now() < deadline) return should_stop();
@@ -391,8 +391,8 @@ MachineOutcome carry_out(const MachineTask& task,
         "the VM did not finish within {} s; use --set vm.budget_s=N to give it more time",
         budget.count());
   };
-  outcome.course = request_log_of(task);
-  outcome.end = live::run_machine(task.parts, outcome.course, task.folder, watch);
+  outcome.request_log = request_log_of(task);
+  outcome.end = live::run_vm(task.parts, outcome.request_log, task.folder, watch);
   // Else a node that the kernel has killed looks as if it had crashed.
   if (outcome.end.console.find("Out of memory") != std::string::npos) {
     fmt::print(stderr,
@@ -403,23 +403,23 @@ MachineOutcome carry_out(const MachineTask& task,
   const fs::path junit = task.folder / junit_name;
   if (fs::exists(junit)) outcome.junit = read_file(junit);
   fs::remove(junit);
-  note_machine(task, outcome.course);
+  note_machine(task, outcome.request_log);
   return outcome;
 }
 
-live::RequestLog past_until(live::MachineMoment moment, const live::MachineParts& parts,
+live::RequestLog past_until(live::SnapshotTime moment, const live::VmConfig& parts,
                             const RunPlan& plan, const std::string& repeat_with) {
   return request_log_of({parts, plan, repeat_with, {}}, moment);
 }
 
-void keep_healthy_cluster(const live::MachineParts& parts, const RunPlan& plan,
-                          const std::function<std::string()>& should_stop) {
+void snapshot_healthy_cluster(const live::VmConfig& parts, const RunPlan& plan,
+                              const std::function<std::string()>& should_stop) {
   live::RequestLog course = request_log_of({parts, plan, "", {}});
   course.pop_back();
-  live::kept_machine(parts, course, should_stop);
+  live::ensure_snapshot(parts, course, should_stop);
 }
 
-std::string folder_in_machine(const RunPlan& plan) {
+std::string folder_in_vm(const RunPlan& plan) {
   return fmt::format("runs/{}-seed-{}", plan.name, *plan.seed);
 }
 

@@ -52,11 +52,11 @@ std::vector<TraceEvent> logged_events(const std::filesystem::path& folder,
     events.push_back({event.node, event.event, own_fields(event.fields), now});
   };
   LogWatch patterns(manifest);
-  patterns.tell(keep);
+  patterns.set_event_sink(keep);
   for (const StoredLog& log : logs_of_run(folder)) {
-    each_line(log, 0, [&](std::string_view line, Time at) {
+    for_each_log_line(log, 0, [&](std::string_view line, Time at) {
       now = at;
-      if (!log.is_trace) return patterns.take(log.node, std::string(line));
+      if (!log.is_trace) return patterns.take_line(log.node, std::string(line));
       if (const std::optional<TraceEvent> event = read_trace_line(log.node, line)) keep(*event);
     });
   }
@@ -68,15 +68,15 @@ namespace fs = std::filesystem;
 // Trial::backend_state of a run that is not stored.
 struct UnstoredVmRun {
   std::shared_ptr<live::WorkFolder> parent_folder;
-  MachineOutcome outcome;
+  VmOutcome outcome;
 };
 
 class VmRunner final : public Runner {
  public:
-  VmRunner(Experiment experiment, OutputOptions output, live::MachineParts parts)
+  VmRunner(Experiment experiment, OutputOptions output, live::VmConfig parts)
       : Runner(std::move(experiment), std::move(output)), parts_(std::move(parts)) {}
 
-  unsigned default_threads() const override { return live::machines_at_once(parts_.memory_mb); }
+  unsigned default_threads() const override { return live::max_parallel_vms(parts_.memory_mb); }
 
   // All seeds start from one healthy cluster, unless the plan says how they are to start.
   void prepare_for_seeds(const Cancellation& cancellation) override {
@@ -85,7 +85,7 @@ class VmRunner final : public Runner {
     if (options.has("start")) return;
     options.set("start", "healthy");
     try {
-      keep_healthy_cluster(parts_, healthy, [&] { return cancellation.reason().why; });
+      snapshot_healthy_cluster(parts_, healthy, [&] { return cancellation.reason().why; });
       experiment_.plan = std::move(healthy);
       experiment_.command += " --set machine.start=healthy";
     } catch (const EnvironmentError& error) {
@@ -126,13 +126,13 @@ class VmRunner final : public Runner {
     Trial trial{{.seed = *stored.plan.seed}};
     trial.folder = stored.folder;
     read_folder(trial);
-    std::string others = other_ingredients(stored, parts_);
+    std::string others = changed_vm_dependencies(stored, parts_);
     if (others.empty()) trial.request_log = request_log_in_vm(stored, parts_);
     if (others.empty() || !must_repeat) return trial;
     others.pop_back();
     throw EnvironmentError(fmt::format("`{}` cannot be reproduced here, so it cannot be branched:",
                                        visible_line(stored.folder.string())),
-                           others, 0, way_to_same_machine);
+                           others, 0, same_vm_advice);
   }
 
  private:
@@ -148,10 +148,10 @@ class VmRunner final : public Runner {
         fmt::print(stderr, "{}", text);
       }
     };
-    const MachineOutcome outcome = execute(trial, print_errors, cancellation);
+    const VmOutcome outcome = execute(trial, print_errors, cancellation);
     if (outcome.end.why.empty()) {
       publish(trial, outcome);
-      if (outcome.words.empty()) fmt::print(stderr, "{}", held_back);  // why it came to nothing
+      if (outcome.output.empty()) fmt::print(stderr, "{}", held_back);  // why it came to nothing
       return trial;
     }
     // The folder of a VM that was stopped gets the reason, and what the VM's kernel printed.
@@ -170,8 +170,8 @@ class VmRunner final : public Runner {
   }
 
   // Runs the VM, which fills the trial's folder, and reads that folder if the VM came to its end.
-  MachineOutcome execute(Trial& trial, const std::function<void(std::string_view)>& errors,
-                         const Cancellation& cancellation) const {
+  VmOutcome execute(Trial& trial, const std::function<void(std::string_view)>& errors,
+                    const Cancellation& cancellation) const {
     const RunRequest& request = trial.request;
     const RunPlan plan = plan_for(request);
     const auto should_stop = [&] {
@@ -181,12 +181,13 @@ class VmRunner final : public Runner {
     };
     const live::RequestLog past = restored_past(request.past, plan, should_stop);
     // No plan says that a run shares a past, so only `replay` repeats such a run.
-    const std::string command = past.empty() ? repeat_command(request, own_folder_word)
-                                             : std::string("faultrig replay ") + own_folder_word;
-    MachineOutcome outcome =
-        carry_out({parts_, plan, command, trial.folder, request.is_stored && output_.ladder, past},
-                  errors, should_stop);
-    trial.request_log = outcome.course;
+    const std::string command = past.empty()
+                                    ? repeat_command(request, own_folder_placeholder)
+                                    : std::string("faultrig replay ") + own_folder_placeholder;
+    VmOutcome outcome = execute_in_vm(
+        {parts_, plan, command, trial.folder, request.is_stored && output_.ladder, past}, errors,
+        should_stop);
+    trial.request_log = outcome.request_log;
     if (!outcome.end.why.empty()) return outcome;
     read_folder(trial);
     trial.result.exit_code = static_cast<ExitCode>(outcome.end.exit_code);
@@ -201,7 +202,7 @@ class VmRunner final : public Runner {
     if (past.empty() || shared.is_required) return past;
     if (!plan.workload_script.empty()) return {};
     try {
-      live::kept_machine(parts_, past, should_stop);
+      live::ensure_snapshot(parts_, past, should_stop);
     } catch (const EnvironmentError&) {
       past.clear();
     }
@@ -214,14 +215,14 @@ class VmRunner final : public Runner {
     trial.run.history = history_of_run(trial.folder);
   }
 
-  void publish(const Trial& trial, const MachineOutcome& outcome) const {
+  void publish(const Trial& trial, const VmOutcome& outcome) const {
     if (output_.junit && !outcome.junit.empty()) write_file(*output_.junit, outcome.junit);
     const fs::path page = trial.folder / "report.html";
     if (output_.html && fs::exists(page)) write_file(*output_.html, read_file(page));
-    say_words(outcome, plan_for(trial.request), trial.folder, output_.quiet);
+    print_vm_output(outcome, plan_for(trial.request), trial.folder, output_.quiet);
   }
 
-  live::MachineParts parts_;
+  live::VmConfig parts_;
 };
 
 }  // namespace
@@ -232,7 +233,7 @@ void replay_logs(const std::filesystem::path& folder, const JudgedRun& run,
   std::vector<TraceEvent> events = logged_events(folder, manifest);
   for (const Operation& operation : run.history.operations()) {
     if (!operation.error || !operation.complete_time) continue;
-    const std::string word(error_word(*operation.error));
+    const std::string word(error_prefix(*operation.error));
     events.push_back({operation.node, "error " + word, Value(), operation.complete_time});
   }
   std::ranges::stable_sort(events, {}, &TraceEvent::at);
@@ -252,9 +253,9 @@ void replay_logs(const std::filesystem::path& folder, const JudgedRun& run,
 
 std::unique_ptr<Runner> make_vm_runner(Experiment experiment, OutputOptions output,
                                        int runs_at_once) {
-  live::MachineParts parts = machine_for(experiment, std::max(1, runs_at_once));
+  live::VmConfig parts = prepare_vm(experiment, std::max(1, runs_at_once));
   if (runs_at_once > 0) {
-    live::kept_machine(parts, {});  // it boots once, outside the time budget of any run
+    live::ensure_snapshot(parts, {});  // it boots once, outside the time budget of any run
   } else if (!output.quiet) {
     fmt::print(stderr, "a VM with {} MB of memory and {} MB of programs\n", parts.memory_mb,
                parts.image.bytes >> 20);
@@ -266,21 +267,23 @@ std::unique_ptr<Runner> make_vm_runner(const StoredRun& stored, OutputOptions ou
   Experiment experiment;
   experiment.plan = stored.plan;
   experiment.manifest = stored.manifest;
-  return std::make_unique<VmRunner>(std::move(experiment), std::move(output), machine_of(stored));
+  return std::make_unique<VmRunner>(std::move(experiment), std::move(output),
+                                    stored_vm_config(stored));
 }
 
-void say_words(const MachineOutcome& outcome, const RunPlan& plan, const fs::path& folder,
-               bool is_quiet) {
+void print_vm_output(const VmOutcome& outcome, const RunPlan& plan, const fs::path& folder,
+                     bool is_quiet) {
   const std::string words = strings::replace_all(
-      outcome.words, std::string(live::guest_programs) + "/faultrig ", "faultrig ");
+      outcome.output, std::string(live::guest_programs) + "/faultrig ", "faultrig ");
   if (is_quiet && !words.empty()) {
     const RunResult result = read_run_result(folder).result;
     fmt::print("{}  {}  ({})\n", verdict_word(result.validity),
                visible_line(result.headline.empty() ? result.reason() : result.headline),
                folder.string());
   } else {
-    const std::string named = strings::replace_all(words, own_folder_word, folder_in_machine(plan));
-    fmt::print("{}", strings::replace_all(named, folder_in_machine(plan), folder.string()));
+    const std::string named =
+        strings::replace_all(words, own_folder_placeholder, folder_in_vm(plan));
+    fmt::print("{}", strings::replace_all(named, folder_in_vm(plan), folder.string()));
   }
   std::fflush(stdout);
 }

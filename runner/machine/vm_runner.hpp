@@ -20,7 +20,7 @@ std::unique_ptr<Runner> make_vm_runner(const StoredRun& stored, OutputOptions ou
 
 // Prints the output of a run in a VM, with the name of its folder on this host. With `is_quiet`,
 // prints only the verdict.
-void say_words(const MachineOutcome& outcome, const RunPlan& plan,
-               const std::filesystem::path& folder, bool is_quiet);
+void print_vm_output(const VmOutcome& outcome, const RunPlan& plan,
+                     const std::filesystem::path& folder, bool is_quiet);
 
 }  // namespace faultrig

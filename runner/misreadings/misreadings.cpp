@@ -45,7 +45,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
         explain_by_missing_owner, explain_by_swapped_accounts, explain_by_row_order}) {
     const std::string explanation = explain(invalid);
     if (explanation.empty()) continue;
-    return doubt_anomalies(explanation, run.judgement, UnknownCause::undecided);
+    return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);
   }
   note_joined_read(run, client);
 }

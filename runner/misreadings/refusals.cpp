@@ -169,7 +169,7 @@ bool may_lack_results(const ResponseGroup& group, const InvalidRun& run) {
   const bool is_result = (first.is_integer() && first.as_integer() > 0) ||
                          (first.is_list() && !first.as_list().empty());
   return !is_result && std::ranges::all_of(group, [&](const SuccessResponse* one) {
-    return run.operation_of(*one).output == first && !live::says_not_found(one->text);
+    return run.operation_of(*one).output == first && !live::mentions_not_found(one->text);
   });
 }
 
@@ -231,7 +231,7 @@ std::string explain_by_error_codes(const InvalidRun& run) {
     for (const ResponseGroup& group : unusual_statuses(responses, run)) {
       const bool may_be_error = is_update_kind(f)
                                     ? !are_all_retries(group, retries) &&
-                                          !live::speaks_of_duplicate(group.front()->text) &&
+                                          !live::mentions_duplicate(group.front()->text) &&
                                           !confirms_update(*group.front(), run)
                                     : may_lack_results(group, run);
       if (may_be_error) errors.insert(errors.end(), group.begin(), group.end());

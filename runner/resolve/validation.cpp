@@ -89,7 +89,7 @@ void understand(Experiment& experiment) {
   experiment.workload = read_workload(plan);
   refuse_unserved_workload(plan, manifest);
   refuse_large_values(plan, manifest);
-  refuse_what_needs_everything(plan, experiment.workload());
+  validate_keep_last(plan, experiment.workload());
   refuse_unknown_bugs(plan, manifest);
   refuse_node_count(plan, manifest);
   live::expect_allowed_units(plan, manifest.units);

@@ -27,7 +27,7 @@ class AccrualNode final : public ClusterNode<AccrualNode, PeerMessage, NoRecord,
  private:
   friend ClusterNode;
   struct Peer {
-    Arrivals arrivals;
+    ArrivalWindow arrivals;
     std::int64_t last = 0;    // when it was heard; before that, when this node started
     std::int64_t heard = 0;   // so many times
     std::int64_t number = 0;  // of its last heartbeat
@@ -63,7 +63,7 @@ void AccrualNode::on_start(const Start& start) {
   Random rng = recover(start, [](const NoRecord&) {});
   life_ = rng.between(1, std::int64_t{1} << 52);
   peers_.assign(static_cast<std::size_t>(cluster_size()),
-                {Arrivals(config_.beat_ms), milliseconds()});
+                {ArrivalWindow(config_.beat_ms), milliseconds()});
   set_timer(beat, rng.between(1, config_.beat_ms));
 }
 
@@ -79,7 +79,7 @@ void AccrualNode::handle(Place from, const Heartbeat& heartbeat) {
   const std::int64_t gap = milliseconds() - std::exchange(peer.last, milliseconds());
   const bool is_usual = gap <= config_.outage_ms || bugs_.has(Bug::phi_window_eats_outage);
   if (peer.heard++ > 0 && is_usual) {
-    peer.arrivals.learn(gap, static_cast<std::size_t>(config_.window));
+    peer.arrivals.add_sample(gap, static_cast<std::size_t>(config_.window));
   }
 }
 

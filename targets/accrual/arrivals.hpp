@@ -16,13 +16,13 @@
 namespace faultrig::accrual {
 
 // All times are milliseconds.
-class Arrivals {
+class ArrivalWindow {
  public:
   // The window starts with `expected_gap` as its only sample.
-  explicit Arrivals(std::int64_t expected_gap) : gaps_{expected_gap} {}
+  explicit ArrivalWindow(std::int64_t expected_gap) : gaps_{expected_gap} {}
 
   // Adds an inter-arrival time, and drops the oldest if there are more than `window`.
-  void learn(std::int64_t gap, std::size_t window) {
+  void add_sample(std::int64_t gap, std::size_t window) {
     gaps_.push_back(gap);
     if (gaps_.size() > window) gaps_.pop_front();
   }

@@ -66,7 +66,7 @@ struct Cast {  // the record of a vote of its own
   Ballot ballot;
   static constexpr auto fields = std::tuple(field("ballot", &Cast::ballot));
 };
-using PeerMessage = std::variant<HandedOn, Votes, Behind, Decisions>;
+using PeerMessage = std::variant<ForwardedRequest, Votes, CatchUpRequest, Decisions>;
 using Record = std::variant<Cast, Votes, Decisions>;  // Votes: a quorum
 
 class AlgorandNode final : public WriteAheadNode<AlgorandNode, PeerMessage, Record> {
@@ -95,9 +95,9 @@ class AlgorandNode final : public WriteAheadNode<AlgorandNode, PeerMessage, Reco
   void on_start(const Start& start);
   void on_request(const Message& request);
   void on_timer(TimerId timer);
-  void handle(Place from, const HandedOn& request);
+  void handle(Place from, const ForwardedRequest& request);
   void handle(Place from, const Votes& votes);
-  void handle(Place from, const Behind& behind);
+  void handle(Place from, const CatchUpRequest& behind);
   void handle(Place from, const Decisions& decisions);
   void apply(const Cast& own);
   void apply(const Votes& quorum);
@@ -149,13 +149,13 @@ void AlgorandNode::on_start(const Start& start) {
 }
 
 void AlgorandNode::on_request(const Message& request) {
-  const RegisterProblem problem = problem_of_register_request(request.body);
+  const RegisterProblem problem = validate_register_request(request.body);
   if (!problem.text.empty()) return refuse(request, problem.code, problem.text);
-  post_to_all(ledger_.hand_on(request, now()));
+  post_to_all(ledger_.register_request(request, now()));
 }
 
-void AlgorandNode::handle(Place, const HandedOn& request) {
-  ledger_.offer(request, now());
+void AlgorandNode::handle(Place, const ForwardedRequest& request) {
+  ledger_.add_pending(request, now());
   go_on();
 }
 
@@ -191,7 +191,7 @@ bool AlgorandNode::is_quorum(const Votes& votes) const {
 
 void AlgorandNode::handle(Place from, const Votes& votes) {
   const Ballot& ballot = votes.ballot;
-  if (ballot.height > ledger_.height()) post(from, Behind{ledger_.height()});
+  if (ballot.height > ledger_.height()) post(from, CatchUpRequest{ledger_.height()});
   if (ballot.height != ledger_.height() || ballot.step > next || !is_true(votes)) return;
   open_.is_wanted = true;
   Votes& all = votes_for(ballot, open_.tally);
@@ -202,9 +202,9 @@ void AlgorandNode::handle(Place from, const Votes& votes) {
   if (!open_.quorums.contains({ballot.round, ballot.step, hash_of(ballot.block)}) &&
       is_quorum(all)) {
     if (ballot.step == cert) {
-      keep(Decisions{{all}});
+      log_and_apply(Decisions{{all}});
     } else {
-      keep(all);
+      log_and_apply(all);
     }
   }
   go_on();
@@ -293,12 +293,12 @@ void AlgorandNode::cast(Step step, const std::optional<Block>& block) {
   if (std::ranges::any_of(open_.period.cast, is_same)) return;
   const bool is_first = own(step) == nullptr;
   const Ballot ballot{ledger_.height(), open_.period.number, step, block};
-  keep(Cast{ballot}, !bugs_.has(Bug::algorand_votes_volatile));
+  log_and_apply(Cast{ballot}, !bugs_.has(Bug::algorand_votes_volatile));
   if (!lies() && is_first && step != proposal) {
-    announce(step == soft   ? "algorand.soft"
-             : step == cert ? "algorand.cert"
-                            : "algorand.next",
-             {{"block", hash}, {"height", ballot.height}, {"period", ballot.round}});
+    trace_when_durable(step == soft   ? "algorand.soft"
+                       : step == cert ? "algorand.cert"
+                                      : "algorand.next",
+                       {{"block", hash}, {"height", ballot.height}, {"period", ballot.round}});
   }
   say(ballot);
 }
@@ -342,7 +342,8 @@ void AlgorandNode::apply(const Decisions& decisions) {
   for (const Votes& quorum : decisions.quorums) {
     const std::int64_t height = ledger_.height();
     const auto answers = ledger_.append(quorum);
-    if (!lies()) announce("algorand.decide", {{"block", ledger_.last_hash()}, {"height", height}});
+    if (!lies())
+      trace_when_durable("algorand.decide", {{"block", ledger_.last_hash()}, {"height", height}});
     for (const auto& [client, body] : answers) reply(client, body);
   }
   open_ = {};
@@ -350,11 +351,11 @@ void AlgorandNode::apply(const Decisions& decisions) {
 
 void AlgorandNode::say_again() {
   set_timer(again, config_.again_ms);
-  for (const Message& client : ledger_.give_up(now())) {
-    decline(client, ErrorCode::timeout, "no committee has certified the request in time");
+  for (const Message& client : ledger_.expire_requests(now())) {
+    reply_error(client, ErrorCode::timeout, "no committee has certified the request in time");
   }
   if (!open_.is_wanted || !std::exchange(open_.is_slow, true)) return;
-  post_to_all(Behind{ledger_.height()});
+  post_to_all(CatchUpRequest{ledger_.height()});
   for (const Ballot& ballot : open_.period.cast) say(ballot);
   const auto end = open_.quorums.end();
   for (auto at = open_.quorums.lower_bound({open_.period.number - 1, next, 0}); at != end; ++at) {
@@ -362,8 +363,8 @@ void AlgorandNode::say_again() {
   }
 }
 
-void AlgorandNode::handle(Place from, const Behind& behind) {
-  if (behind.number > ledger_.height()) post(from, Behind{ledger_.height()});
+void AlgorandNode::handle(Place from, const CatchUpRequest& behind) {
+  if (behind.number > ledger_.height()) post(from, CatchUpRequest{ledger_.height()});
   if (behind.number > 0 && behind.number < ledger_.height())
     post(from, ledger_.decisions_from(behind.number));
 }
@@ -371,7 +372,7 @@ void AlgorandNode::handle(Place from, const Behind& behind) {
 void AlgorandNode::handle(Place, const Decisions& decisions) {
   for (const Votes& quorum : decisions.quorums) {
     const bool is_next = quorum.ballot.height == ledger_.height() && quorum.ballot.step == cert;
-    if (is_next && is_true(quorum) && is_quorum(quorum)) keep(Decisions{{quorum}});
+    if (is_next && is_true(quorum) && is_quorum(quorum)) log_and_apply(Decisions{{quorum}});
   }
   go_on();
 }

@@ -33,11 +33,11 @@ void Invariants::after_step(std::size_t stepped, std::span<const Node* const> no
   const auto* node = static_cast<const BankNode*>(nodes[stepped]);
   if (node == nullptr) return;
   if (node->has_just_started()) check_restart(*node);
-  for (const Deed& deed : node->deeds()) on_deed(*node, deed);
+  for (const Deed& deed : node->deeds()) on_event(*node, deed);
 }
 
-void Invariants::on_deed(const BankNode& node, const Deed& deed) {
-  Course& course = courses_[deed.tx.number * 1024 + deed.tx.node];
+void Invariants::on_event(const BankNode& node, const Deed& deed) {
+  TxState& course = transactions_[deed.tx.number * 1024 + deed.tx.node];
   for (const Place place : deed.participants) course.participants.set(place);
   if (deed.kind == Kind::voted_yes) on_vote(node, deed, course);
   if (deed.kind == Kind::decided_commit) {
@@ -56,7 +56,7 @@ void Invariants::on_deed(const BankNode& node, const Deed& deed) {
 }
 
 // How it stood with a decision that a node should not have executed.
-Invariants::Facts Invariants::facts_of(const BankNode& node, const Course& course) {
+Invariants::Facts Invariants::facts_of(const BankNode& node, const TxState& course) {
   Facts facts;
   if (course.has(Kind::decided_commit)) facts.emplace_back("the coordinator had decided to commit");
   if (course.has(Kind::decided_abort)) facts.emplace_back("the coordinator had decided to abort");
@@ -69,9 +69,9 @@ Invariants::Facts Invariants::facts_of(const BankNode& node, const Course& cours
   return facts;
 }
 
-void Invariants::check_votes(const BankNode& node, const TxId& tx, const Course& course,
+void Invariants::check_votes(const BankNode& node, const TxId& tx, const TxState& course,
                              const char* who) {
-  const Places missing = course.participants & ~course.yes;
+  const NodeSet missing = course.participants & ~course.yes;
   if (missing.none() && course.participants.any()) return;
   std::string without = "anybody";
   for (std::size_t place = 0; place < node.nodes().size(); ++place) {
@@ -85,7 +85,7 @@ void Invariants::check_votes(const BankNode& node, const TxId& tx, const Course&
       std::move(facts));
 }
 
-void Invariants::on_vote(const BankNode& node, const Deed& deed, Course& course) {
+void Invariants::on_vote(const BankNode& node, const Deed& deed, TxState& course) {
   course.yes.set(node.place());
   course.request = deed.request;
   // An abort that it was told is not written down for itself. After a crash a late copy of the
@@ -99,7 +99,7 @@ void Invariants::on_vote(const BankNode& node, const Deed& deed, Course& course)
   check_locks(node, prepared->second, "with the vote");
 }
 
-void Invariants::on_commit(const BankNode& node, const TxId& tx, Course& course) {
+void Invariants::on_commit(const BankNode& node, const TxId& tx, TxState& course) {
   const Place self = node.place();
   check_votes(node, tx, course, "a participant decided");
   const auto report_violation = [&](const char* property, std::string_view what) {
@@ -121,7 +121,7 @@ void Invariants::on_commit(const BankNode& node, const TxId& tx, Course& course)
   check_balances(node, tx);
 }
 
-void Invariants::on_abort(const BankNode& node, const TxId& tx, Course& course) {
+void Invariants::on_abort(const BankNode& node, const TxId& tx, TxState& course) {
   const auto report_violation = [&](const char* property, std::string_view what) {
     findings_.report(property, fmt::format("{} aborts {}{}", node.name(), to_text(tx), what),
                      facts_of(node, course));
@@ -142,7 +142,7 @@ void Invariants::check_restart(const BankNode& node) {
   const Ledger& ledger = node.ledger();
   const Place self = node.place();
   std::set<TxId> lost_votes, lost_decisions;
-  for (auto& [key, course] : courses_) {
+  for (auto& [key, course] : transactions_) {
     const TxId tx{static_cast<Place>(key % 1024), key / 1024};
     const bool is_prepared = ledger.prepared().contains(tx);
     if (course.yes[self]) {
@@ -197,7 +197,7 @@ void Invariants::check_balances(const BankNode& node, const TxId& tx) {
 }
 
 // A copy of an old message that comes in late may prepare something just now; it ends soon.
-void Invariants::check_ends(const BankNode& node) {
+void Invariants::check_termination(const BankNode& node) {
   // Many questions fit into it, and it fits into the rest at the end of a run (simulated.cpp).
   constexpr std::chrono::milliseconds long_enough(1000);
   const auto& prepared = node.ledger().prepared();
@@ -222,7 +222,7 @@ void Invariants::at_rest(std::span<const Node* const> nodes) {
     for (const auto& [account, balance] : node.ledger().balances()) {
       sum += static_cast<std::uint64_t>(balance);
     }
-    check_ends(node);
+    check_termination(node);
   }
   const auto total = static_cast<std::uint64_t>(total_);
   if (total_may_change_ || sum == total) return;
@@ -236,7 +236,7 @@ void Invariants::at_rest(std::span<const Node* const> nodes) {
 void Invariants::on_decision(const Deed& deed, const std::string& request) {
   // Nobody waits any more where the coordinator was restarted in between.
   const std::string& name = deed.request.empty() ? request : deed.request;
-  Asked& asked = asked_[name];
+  ClientRequest& asked = requests_[name];
   if (!asked.committed) asked.committed = deed.tx;
   if (asked.committed != deed.tx) {
     findings_.report("one-transaction", fmt::format("request {} commits as {} and as {}", name,
@@ -253,7 +253,7 @@ void Invariants::on_request(const Message& request) {
   const std::string type = request.body.string_or("type", "");
   total_may_change_ = total_may_change_ || type == "deposit" || type == "withdraw";
   if (type == "read" || request.body.find("request_id") != nullptr) return;
-  Asked& asked = asked_[name_of(request.src, request.body.integer_or("msg_id", -1))];
+  ClientRequest& asked = requests_[name_of(request.src, request.body.integer_or("msg_id", -1))];
   ++asked.times;
   asked.is_open = true;
 }
@@ -261,7 +261,7 @@ void Invariants::on_request(const Message& request) {
 void Invariants::on_reply(const Message& reply) {
   if (const Value* balances = reply.body.find("balances")) return check_read(reply, *balances);
   const std::int64_t msg_id = reply.body.integer_or("in_reply_to", -1);
-  Asked& asked = asked_[name_of(reply.dest, msg_id)];
+  ClientRequest& asked = requests_[name_of(reply.dest, msg_id)];
   if (!std::exchange(asked.is_open, false)) return;
   if (reply.body.string_or("type", "") != "error") {
     if (asked.committed) return;

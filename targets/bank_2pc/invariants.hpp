@@ -27,7 +27,7 @@ class Invariants final : public ClusterObserver {
   // The nodes must be BankNodes.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override;
   // Checks one protocol event of the node's last step.
-  void on_deed(const BankNode& node, const Deed& deed);
+  void on_event(const BankNode& node, const Deed& deed);
   void on_request(const Message& request) override;
   void on_reply(const Message& reply) override;
   void at_rest(std::span<const Node* const> nodes) override;
@@ -35,21 +35,21 @@ class Invariants final : public ClusterObserver {
 
  private:
   using Kind = Deed::Kind;
-  using Places = std::bitset<128>;  // a cluster has at most 99 nodes
+  using NodeSet = std::bitset<128>;  // a cluster has at most 99 nodes
   // What has been observed of one transaction, across all nodes and restarts.
-  struct Course {
-    Places participants;  // known after the first yes vote
-    std::string request;  // known after the first yes vote
-    Places yes;
-    Places committed;
-    Places aborted;
-    Places refused;    // aborted unilaterally; others rely on them never voting yes
-    Places restarted;  // restarted since voting yes
+  struct TxState {
+    NodeSet participants;  // known after the first yes vote
+    std::string request;   // known after the first yes vote
+    NodeSet yes;
+    NodeSet committed;
+    NodeSet aborted;
+    NodeSet refused;    // aborted unilaterally; others rely on them never voting yes
+    NodeSet restarted;  // restarted since voting yes
     std::bitset<deed_lines.size()> deeds;  // the kinds of event seen on any node
     bool has(Kind kind) const { return deeds[static_cast<std::size_t>(kind)]; }
   };
   // A client's request.
-  struct Asked {
+  struct ClientRequest {
     int times = 0;
     bool is_open = false;  // it awaits an answer
     bool has_failed = false;
@@ -58,11 +58,11 @@ class Invariants final : public ClusterObserver {
   using Facts = std::vector<std::string>;  // circumstances of a violation
 
   // Atomic commitment and locking.
-  static Facts facts_of(const BankNode& node, const Course& course);
-  void check_votes(const BankNode& node, const TxId& tx, const Course& course, const char* who);
-  void on_vote(const BankNode& node, const Deed& deed, Course& course);
-  void on_commit(const BankNode& node, const TxId& tx, Course& course);
-  void on_abort(const BankNode& node, const TxId& tx, Course& course);
+  static Facts facts_of(const BankNode& node, const TxState& course);
+  void check_votes(const BankNode& node, const TxId& tx, const TxState& course, const char* who);
+  void on_vote(const BankNode& node, const Deed& deed, TxState& course);
+  void on_commit(const BankNode& node, const TxId& tx, TxState& course);
+  void on_abort(const BankNode& node, const TxId& tx, TxState& course);
   void check_restart(const BankNode& node);
   void check_locks(const BankNode& node, const Prepare& prepare, const char* when);
 
@@ -71,12 +71,12 @@ class Invariants final : public ClusterObserver {
   void check_read(const Message& reply, const Value& balances);
   void check_balances(const BankNode& node, const TxId& tx);
   // Reports transactions that are still in doubt long after all faults were healed.
-  void check_ends(const BankNode& node);
+  void check_termination(const BankNode& node);
 
   Findings findings_;
   Money total_;
-  std::unordered_map<std::int64_t, Course> courses_;  // by number * 1024 + node
-  std::unordered_map<std::string, Asked> asked_;      // by name_of
+  std::unordered_map<std::int64_t, TxState> transactions_;   // by number * 1024 + node
+  std::unordered_map<std::string, ClientRequest> requests_;  // by name_of
   bool total_may_change_ = false;  // a client has requested a deposit or withdrawal
 };
 

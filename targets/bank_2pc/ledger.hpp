@@ -35,7 +35,7 @@ struct Life {
 struct Mark {
   Place node = 0;
   std::int64_t mark = 0;
-  static constexpr auto fields = std::tuple(field("node", &Mark::node, 0, largest_place),
+  static constexpr auto fields = std::tuple(field("node", &Mark::node, 0, max_node_index),
                                             field("mark", &Mark::mark, 0, largest_number));
 };
 // The id of a client request that has been executed.
@@ -57,8 +57,9 @@ struct Outcome {
 struct Decision {
   TxId tx;
   std::vector<Place> participants;
-  static constexpr auto fields = std::tuple(
-      field("tx", &Decision::tx), field("participants", &Decision::participants, 0, largest_place));
+  static constexpr auto fields =
+      std::tuple(field("tx", &Decision::tx),
+                 field("participants", &Decision::participants, 0, max_node_index));
 };
 // All participants have acknowledged.
 struct End {

@@ -32,9 +32,9 @@ class LockTable {
   // Grants, queues or rejects the request. A transaction must release before it acquires again.
   LockResult acquire(LockRequest request) {
     const bool is_behind = std::ranges::any_of(waiting_, [&](const LockRequest& waiter) {
-      return waiter.age <= request.age && is_in_the_way(request, waiter);
+      return waiter.age <= request.age && conflicts(request, waiter);
     });
-    const LockResult result = is_behind ? LockResult::dies : look(request);
+    const LockResult result = is_behind ? LockResult::dies : check_holders(request);
     if (result == LockResult::granted) {
       holding_.push_back(std::move(request));
     } else if (result == LockResult::waits) {
@@ -53,18 +53,18 @@ class LockTable {
   }
 
   // How a transaction's wait ended.
-  struct Turn {
+  struct WaitResult {
     TxId tx;
     bool granted = false;  // false: it died
   };
   // Grants or kills every waiter that need not wait any longer, and returns them, oldest first.
   // Call it after every release and after every grant, since a new holder may kill a younger
   // waiter.
-  std::vector<Turn> turns() {
-    std::vector<Turn> turns;
+  std::vector<WaitResult> turns() {
+    std::vector<WaitResult> turns;
     // Oldest first, because granting one waiter may kill a younger one.
     for (auto waiter = waiting_.begin(); waiter != waiting_.end();) {
-      const LockResult result = look(*waiter);
+      const LockResult result = check_holders(*waiter);
       if (result == LockResult::waits) {
         ++waiter;
         continue;
@@ -80,15 +80,15 @@ class LockTable {
   const std::vector<LockRequest>& waiting() const { return waiting_; }
 
  private:
-  static bool is_in_the_way(const LockRequest& a, const LockRequest& b) {
+  static bool conflicts(const LockRequest& a, const LockRequest& b) {
     if (a.mode == LockMode::shared && b.mode == LockMode::shared) return false;
     return std::ranges::any_of(a.accounts, [&](Account account) { return b.has(account); });
   }
   // Applies the wait-die rule to the request and the current holders.
-  LockResult look(const LockRequest& request) const {
+  LockResult check_holders(const LockRequest& request) const {
     LockResult result = LockResult::granted;
     for (const LockRequest& holder : holding_) {
-      if (!is_in_the_way(request, holder)) continue;
+      if (!conflicts(request, holder)) continue;
       if (holder.age <= request.age) return LockResult::dies;
       result = LockResult::waits;
     }

@@ -28,7 +28,7 @@ using Money = std::int64_t;
 inline constexpr Money most_money = std::int64_t{1} << 60;
 // The upper bound for transaction numbers, incarnations and clocks. Decoding rejects larger values.
 inline constexpr std::int64_t largest_number = std::int64_t{1} << 53;
-inline constexpr std::int64_t largest_place = 1000;
+inline constexpr std::int64_t max_node_index = 1000;
 
 // A unique transaction id. It includes the coordinator's incarnation, so an old message can never
 // refer to a new transaction. A coordinator's numbers only grow, so a participant may forget
@@ -38,7 +38,7 @@ struct TxId {
   std::int64_t number = 0;  // incarnation * 2^32 + count within it, both from 1
   friend auto operator<=>(const TxId&, const TxId&) = default;
   static constexpr bool is_row = true;
-  static constexpr auto fields = std::tuple(field("node", &TxId::node, 0, largest_place),
+  static constexpr auto fields = std::tuple(field("node", &TxId::node, 0, max_node_index),
                                             field("number", &TxId::number, 1, largest_number));
 };
 // Formats an id. "n2-1.7" is the seventh transaction of n2's first incarnation.
@@ -56,7 +56,7 @@ struct Age {
   friend auto operator<=>(const Age&, const Age&) = default;
   static constexpr bool is_row = true;
   static constexpr auto fields = std::tuple(field("clock", &Age::clock, 0, largest_number),
-                                            field("node", &Age::node, 0, largest_place),
+                                            field("node", &Age::node, 0, max_node_index),
                                             field("number", &Age::number, 1, largest_number));
 };
 
@@ -112,7 +112,7 @@ struct Prepare {
   static constexpr auto fields =
       std::tuple(field("tx", &Prepare::tx), field("age", &Prepare::age),
                  field("mark", &Prepare::mark, 0, largest_number),
-                 field("participants", &Prepare::participants, 0, largest_place),
+                 field("participants", &Prepare::participants, 0, max_node_index),
                  field("request", &Prepare::request), field("writes", &Prepare::writes));
   bool is_sound() const {
     return !participants.empty() && is_ascending(participants) && !writes.empty() &&

@@ -39,7 +39,7 @@ using Attempt = std::int64_t;
 struct Ask {  // also the record of a yes
   static constexpr std::string_view type = "ask";
   TxId tx = 0;
-  MoneyOrder order;
+  TransferRequest order;
   static constexpr auto fields = std::tuple(field("order", &Ask::order), field("tx", &Ask::tx));
 };
 using Voted = NumberMessage<"voted">;  // yes; a no is `decided`
@@ -91,7 +91,7 @@ class ThreePhaseNode final : public WriteAheadNode<ThreePhaseNode, PeerMessage, 
   static constexpr TimerId tick = 1;
   static constexpr std::int64_t tick_ms = 10;
   struct Doubt {  // a yes without an outcome
-    MoneyOrder order;
+    TransferRequest order;
     Attempt promised = 0;
     std::optional<Lean> last;
     std::optional<NodeTime> due;
@@ -158,7 +158,7 @@ constexpr std::chrono::milliseconds timeout(600);  // with a read
 }  // namespace
 
 void ThreePhaseNode::on_start(const Start& start) {
-  balances_ = Accounts::of(config_).first_balances(place(), cluster_size());
+  balances_ = Accounts::of(config_).initial_balances(place(), cluster_size());
   rng_ = replay(start);
   last_number_ = rng_.between(1, std::int64_t{1} << 52);
   set_timer(tick, tick_ms);
@@ -166,7 +166,7 @@ void ThreePhaseNode::on_start(const Start& start) {
 
 void ThreePhaseNode::on_request(const Message& request) {
   if (request.body.string_or("type", "") == "read") return begin_read({request, now()});
-  const std::optional<MoneyOrder> order = Accounts::of(config_).order_in(request.body);
+  const std::optional<TransferRequest> order = Accounts::of(config_).parse_transfer(request.body);
   if (!order) {
     return refuse(request, ErrorCode::not_supported, "only read, and transfer between accounts");
   }
@@ -187,7 +187,7 @@ void ThreePhaseNode::handle(Place from, const Ask& ask) {
         left -= doubt.order.amount;
       }
     }
-    if (left >= ask.order.amount) keep(ask);
+    if (left >= ask.order.amount) log_and_apply(ask);
   }
   if (doubt_for(from, ask.tx) != nullptr) post(from, Voted{ask.tx});
 }
@@ -205,7 +205,7 @@ void ThreePhaseNode::handle(Place from, const Lean& lean) {
   const Doubt* doubt = doubt_for(from, lean.tx);
   if (doubt == nullptr) return;
   if (lean.attempt < doubt->promised && !bugs_.has(Bug::tpc3_old_coordinator_obeyed)) return;
-  keep(lean, !bugs_.has(Bug::tpc3_precommit_volatile));
+  log_and_apply(lean, !bugs_.has(Bug::tpc3_precommit_volatile));
   post(from, Leaned{lean.tx, lean.attempt});
 }
 
@@ -218,18 +218,19 @@ void ThreePhaseNode::apply(const Lean& lean) {
 void ThreePhaseNode::handle(Place from, const Elect& elect) {
   const Doubt* doubt = doubt_for(from, elect.tx);
   if (doubt == nullptr || elect.attempt < doubt->promised) return;
-  if (elect.attempt > doubt->promised) keep(elect);
+  if (elect.attempt > doubt->promised) log_and_apply(elect);
   post(from, Elected{elect, doubt->last});
 }
 
 void ThreePhaseNode::handle(Place, const Decided& decided) {
   if (outcomes_.contains(decided.tx)) return;
-  keep(decided);
-  announce("three.decide", {{"outcome", decided.commits ? "commit" : "abort"}, {"tx", decided.tx}});
+  log_and_apply(decided);
+  trace_when_durable("three.decide",
+                     {{"outcome", decided.commits ? "commit" : "abort"}, {"tx", decided.tx}});
   const auto client = clients_.extract(decided.tx);
   if (client && decided.commits) reply(client.mapped(), {{"type", "transfer_ok"}});
   if (client && !decided.commits) {
-    decline(client.mapped(), ErrorCode::abort, "there is too little money, or a node is away");
+    reply_error(client.mapped(), ErrorCode::abort, "there is too little money, or a node is away");
   }
 }
 
@@ -238,7 +239,7 @@ void ThreePhaseNode::apply(const Decided& decided) {
   rounds_.erase(decided.tx);
   const auto doubt = doubts_.extract(decided.tx);
   if (!doubt || !decided.commits) return;
-  const MoneyOrder& order = doubt.mapped().order;
+  const TransferRequest& order = doubt.mapped().order;
   if (balances_.contains(order.from)) balances_[order.from] -= order.amount;
   if (balances_.contains(order.to)) balances_[order.to] += order.amount;
   commits_ ^= static_cast<std::int64_t>(mix64(static_cast<std::uint64_t>(decided.tx)) >> 12);
@@ -314,7 +315,7 @@ void ThreePhaseNode::take_over(TxId tx, Doubt& doubt) {
   const Elect elect{tx,
                     (doubt.promised / cluster_size() + ++doubt.tries) * cluster_size() + place()};
   rounds_[tx] = {Round::Phase::electing, elect.attempt, now()};
-  keep(elect);
+  log_and_apply(elect);
   post_to_all(elect);
 }
 
@@ -331,7 +332,8 @@ void ThreePhaseNode::on_timer(TimerId) {
   set_timer(tick, tick_ms);
   std::erase_if(reads_, [this](const auto& entry) {
     if (now() - entry.second.began < timeout) return false;
-    decline(entry.second.client, ErrorCode::temporarily_unavailable, "a node is away or in doubt");
+    reply_error(entry.second.client, ErrorCode::temporarily_unavailable,
+                "a node is away or in doubt");
     return true;
   });
   std::map<TxId, bool> ended;

@@ -31,7 +31,7 @@ class BlockNode final : public ClusterNode<BlockNode, PeerMessage, Record, bool>
   void on_safe(const Record& record, bool waiting);
   void handle(Place from, const Pay& pay);
   void handle(Place from, const Block& block);
-  void handle(Place from, const Want& want);
+  void handle(Place from, const GetBlock& want);
   void handle(Place from, const Vote& vote);
 
   bool finds(std::int64_t percent, std::int64_t nodes);
@@ -77,7 +77,7 @@ void BlockNode::on_start(const Start& start) {
       payments_.insert(block->payments.begin(), block->payments.end());
     } else {
       last_vote_ = std::get<Vote>(record);
-      chain_.count(place(), last_vote_);
+      chain_.add_vote(place(), last_vote_);
     }
   });
   trace("blocks.recover", {{"height", chain_.height(chain_.head())}});
@@ -97,7 +97,7 @@ void BlockNode::on_timer(TimerId) {
   for (const auto& [payment, payer] : payers_) send_to_all(Pay{payment});
   for (const BlockId id :
        {chain_.head(), last_vote_.source.block, chain_.final_checkpoint().block}) {
-    if (const auto missing = chain_.missing_behind(id)) send_to_all(Want{*missing});
+    if (const auto missing = chain_.first_missing_ancestor(id)) send_to_all(GetBlock{*missing});
   }
 }
 
@@ -108,7 +108,7 @@ void BlockNode::on_request(const Message& request) {
   const std::int64_t payment = request.body.integer_or("payment", 0);
   if (type == "final" || type == "payments") {
     const Checkpoint last = final_block();
-    if (chain_.missing_behind(last.block)) {
+    if (chain_.first_missing_ancestor(last.block)) {
       return refuse(request, ErrorCode::temporarily_unavailable, "some blocks are not here yet");
     }
     if (type == "payments") {
@@ -139,7 +139,7 @@ Checkpoint BlockNode::final_block() const {
 
 void BlockNode::answer_payers() {
   const BlockId last = final_block().block;
-  if (last == answered_ || payers_.empty() || chain_.missing_behind(last)) return;
+  if (last == answered_ || payers_.empty() || chain_.first_missing_ancestor(last)) return;
   answered_ = last;
   for (const std::int64_t payment : chain_.payments_up_to(last)) {
     const auto payer = payers_.find(payment);
@@ -173,7 +173,7 @@ void BlockNode::attack() {
 }
 
 void BlockNode::find_block() {
-  if (chain_.missing_behind(chain_.head())) return;
+  if (chain_.first_missing_ancestor(chain_.head())) return;
   Block block{
       chain_.head(), chain_.height(chain_.head()) + 1, place(), rng_.between(1, 1 << 30), {}};
   std::set<std::int64_t> open = payments_;
@@ -202,11 +202,11 @@ void BlockNode::handle(Place from, const Block& block) {
   chain_.add(block);
   payments_.insert(block.payments.begin(), block.payments.end());
   if (from != place()) add(block, false);
-  const std::optional<BlockId> missing = chain_.missing_behind(id);
-  if (missing && from != place()) send(from, Want{*missing});
+  const std::optional<BlockId> missing = chain_.first_missing_ancestor(id);
+  if (missing && from != place()) send(from, GetBlock{*missing});
 }
 
-void BlockNode::handle(Place from, const Want& want) {
+void BlockNode::handle(Place from, const GetBlock& want) {
   if (const Block* block = chain_.find(want.block)) send(from, *block);
 }
 
@@ -225,9 +225,10 @@ void BlockNode::vote_once() {
 }
 
 void BlockNode::handle(Place from, const Vote& vote) {
-  chain_.count(from, vote);
-  if (const auto missing = chain_.missing_behind(vote.target.block); missing && from != place()) {
-    send(from, Want{*missing});
+  chain_.add_vote(from, vote);
+  if (const auto missing = chain_.first_missing_ancestor(vote.target.block);
+      missing && from != place()) {
+    send(from, GetBlock{*missing});
   }
 }
 

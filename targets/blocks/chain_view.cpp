@@ -13,7 +13,7 @@ void ChainView::add(const Block& block) {
   if (blocks_.emplace(block.id(), block).second) choose_head();
 }
 
-std::optional<BlockId> ChainView::missing_behind(BlockId id) const {
+std::optional<BlockId> ChainView::first_missing_ancestor(BlockId id) const {
   while (id != 0) {
     const Block* const block = find(id);
     if (block == nullptr) return id;
@@ -60,7 +60,7 @@ std::optional<Vote> ChainView::next_vote() const {
   return Vote{source, {height, *target}};
 }
 
-void ChainView::count(Place voter, const Vote& vote) {
+void ChainView::add_vote(Place voter, const Vote& vote) {
   // Nobody votes from a source that is not justified, so a node that was away learns it here.
   if (justified_.insert(vote.source).second) choose_head();
   if (votes_[vote].insert(voter).second) justify();

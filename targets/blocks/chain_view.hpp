@@ -30,8 +30,8 @@ class ChainView {
   const Block* find(BlockId id) const;
   void add(const Block& block);
   // Follows parent links from `id` and returns the first unknown block, if there is one.
-  std::optional<BlockId> missing_behind(BlockId id) const;
-  void count(Place voter, const Vote& vote);
+  std::optional<BlockId> first_missing_ancestor(BlockId id) const;
+  void add_vote(Place voter, const Vote& vote);
 
   BlockId head() const { return head_; }
   std::int64_t height(BlockId id) const { return find(id) == nullptr ? 0 : find(id)->height; }

@@ -25,18 +25,18 @@ struct Block {
   static constexpr std::string_view type = "block";
   BlockId parent = 0;
   std::int64_t height = 0;
-  Place finder = 0;
-  std::int64_t luck = 0;  // distinguishes two blocks of the same miner
+  Place miner = 0;
+  std::int64_t nonce = 0;  // distinguishes two blocks of the same miner
   std::vector<std::int64_t> payments;
   static constexpr auto fields = std::tuple(
-      field("finder", &Block::finder), field("height", &Block::height), field("luck", &Block::luck),
+      field("finder", &Block::miner), field("height", &Block::height), field("luck", &Block::nonce),
       field("parent", &Block::parent), field("payments", &Block::payments));
   BlockId id() const { return static_cast<BlockId>(field_digest(*this) >> 2); }
 };
-struct Want {
+struct GetBlock {
   static constexpr std::string_view type = "want";
   BlockId block = 0;
-  static constexpr auto fields = std::tuple(field("block", &Want::block));
+  static constexpr auto fields = std::tuple(field("block", &GetBlock::block));
 };
 struct Checkpoint {
   std::int64_t height = 0;
@@ -52,7 +52,7 @@ struct Vote {
       std::tuple(field("source", &Vote::source), field("target", &Vote::target));
   friend auto operator<=>(const Vote&, const Vote&) = default;
 };
-using PeerMessage = std::variant<Pay, Block, Want, Vote>;
+using PeerMessage = std::variant<Pay, Block, GetBlock, Vote>;
 using Record = std::variant<Block, Vote>;
 
 }  // namespace faultrig::blocks

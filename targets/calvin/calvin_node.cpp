@@ -31,7 +31,7 @@ using Epoch = std::int64_t;  // from 1
 struct Transaction {
   std::int64_t number = 0;
   Place origin = 0;
-  std::optional<MoneyOrder> order;  // nothing: it reads all accounts
+  std::optional<TransferRequest> order;  // nothing: it reads all accounts
   static constexpr auto fields =
       std::tuple(field("number", &Transaction::number), field("order", &Transaction::order),
                  field("origin", &Transaction::origin));
@@ -115,7 +115,7 @@ constexpr std::size_t longest_queue = 100;
 constexpr std::chrono::milliseconds max_wait(800), short_timeout(100);
 
 // The logic of a transfer, which every node that has a part in it runs on the same input.
-bool is_covered(const MoneyOrder& order, const AccountBalances& seen) {
+bool is_covered(const TransferRequest& order, const AccountBalances& seen) {
   const auto account = seen.find(order.from);
   return account != seen.end() && account->second >= order.amount;
 }
@@ -136,7 +136,7 @@ bool CalvinNode::execute(const Transaction& transaction) {
     post(transaction.origin, Seen{number, seen_here_[number] = balances_});
     return true;
   }
-  const MoneyOrder& order = *transaction.order;
+  const TransferRequest& order = *transaction.order;
   const bool pays = balances_.contains(order.from), gets = balances_.contains(order.to);
   bool is_done = true;
   if (pays) {
@@ -162,7 +162,7 @@ void CalvinNode::handle(Place from, const WantSeen& want) {
 
 void CalvinNode::handle(Place from, const Seen& seen) {
   tell_client(from, seen);
-  if (from != place() && !seen_elsewhere_.contains(seen.number)) keep(seen);
+  if (from != place() && !seen_elsewhere_.contains(seen.number)) log_and_apply(seen);
 }
 
 void CalvinNode::apply(const Seen& seen) {
@@ -176,7 +176,7 @@ void CalvinNode::tell_client(Place from, const Seen& seen) {
   if (found == clients_.end()) return;
   Client& client = found->second;
   client.seen.emplace(from, seen.balances);
-  if (const std::optional<MoneyOrder>& order = client.transaction.order; !order) {
+  if (const std::optional<TransferRequest>& order = client.transaction.order; !order) {
     if (std::ssize(client.seen) < cluster_size()) return;
     AccountBalances all;
     for (const auto& [node, part] : client.seen) all.insert(part.begin(), part.end());
@@ -184,7 +184,7 @@ void CalvinNode::tell_client(Place from, const Seen& seen) {
   } else if (is_covered(*order, seen.balances)) {
     reply(client.request, {{"type", "transfer_ok"}});
   } else {
-    decline(client.request, ErrorCode::precondition_failed, "there is too little money");
+    reply_error(client.request, ErrorCode::precondition_failed, "there is too little money");
   }
   clients_.erase(found);
 }
@@ -192,7 +192,7 @@ void CalvinNode::tell_client(Place from, const Seen& seen) {
 // --- the sequencer ---
 
 void CalvinNode::on_start(const Start& start) {
-  balances_ = Accounts::of(config_).first_balances(place(), cluster_size());
+  balances_ = Accounts::of(config_).initial_balances(place(), cluster_size());
   last_number_ = replay(start).between(1, std::int64_t{1} << 52);
   set_timer(epoch_timer, config_.epoch_ms);
   set_timer(resend_timer, config_.resend_ms);
@@ -200,7 +200,7 @@ void CalvinNode::on_start(const Start& start) {
 
 void CalvinNode::on_request(const Message& request) {
   const Transaction transaction{++last_number_, place(),
-                                Accounts::of(config_).order_in(request.body)};
+                                Accounts::of(config_).parse_transfer(request.body)};
   if (!transaction.order && request.body.string_or("type", "") != "read") {
     return refuse(request, ErrorCode::not_supported, "only read, and transfer between accounts");
   }
@@ -219,7 +219,7 @@ void CalvinNode::close_up_to(Epoch epoch) {
   while (std::ssize(own_) < epoch) {
     const Batch batch{std::ssize(own_) + 1, place(), std::exchange(collected_, {})};
     waits_since_ = now();
-    keep(batch, !bugs_.has(Bug::det_batch_not_logged));
+    log_and_apply(batch, !bugs_.has(Bug::det_batch_not_logged));
     post_to_all(batch);
   }
 }
@@ -233,7 +233,7 @@ bool CalvinNode::has_batch(Epoch epoch, Place sequencer) const {
 
 void CalvinNode::handle(Place from, const Batch& batch) {
   if (from == place() || from != batch.sequencer) return;
-  if (!has_batch(batch.epoch, from)) keep(batch);
+  if (!has_batch(batch.epoch, from)) log_and_apply(batch);
   close_up_to(batch.epoch);
 }
 
@@ -257,7 +257,7 @@ void CalvinNode::apply(const Batch& batch) {
       queue_.insert(queue_.end(), each.transactions.begin(), each.transactions.end());
       for (const Transaction& one : each.transactions) order = combine(order, field_digest(one));
     }
-    announce("calvin.order", {{"epoch", ordered_}, {"order", order >> 12}});
+    trace_when_durable("calvin.order", {{"epoch", ordered_}, {"order", order >> 12}});
   }
   execute_ready();
 }
@@ -276,7 +276,7 @@ void CalvinNode::ask_again() {
     for (Place node = 0; node < cluster_size(); ++node) {
       if (has_batch(epoch, node)) continue;
       post(node, WantBatch{epoch});
-      if (is_tired && bugs_.has(Bug::det_skips_late_batch)) keep(Batch{epoch, node, {}});
+      if (is_tired && bugs_.has(Bug::det_skips_late_batch)) log_and_apply(Batch{epoch, node, {}});
     }
   }
   for (const Transaction& waiting : queue_) {
@@ -285,11 +285,11 @@ void CalvinNode::ask_again() {
     post(owner_of(waiting.order->from), WantSeen{waiting.number});
   }
   if (is_tired && !queue_.empty() && bugs_.has(Bug::det_local_abort)) {
-    keep(Seen{queue_.front().number, {}});
+    log_and_apply(Seen{queue_.front().number, {}});
   }
   std::erase_if(clients_, [this](const auto& entry) {
     const NodeTime waited = now() - entry.second.since;
-    if (waited >= max_wait) decline(entry.second.request, ErrorCode::timeout, "a node is away");
+    if (waited >= max_wait) reply_error(entry.second.request, ErrorCode::timeout, "a node is away");
     if (waited >= std::chrono::milliseconds(config_.resend_ms)) post_to_all(WantSeen{entry.first});
     return waited >= max_wait;
   });

@@ -29,7 +29,7 @@ class Invariants final : public ClusterObserver {
   std::string disagreement(std::span<const Node* const> nodes) const override {
     return first_difference(nodes).words;
   }
-  NodeName behind(std::span<const Node* const> nodes) const override {
+  NodeName lagging_node(std::span<const Node* const> nodes) const override {
     return first_difference(nodes).behind;
   }
   const std::vector<Violation>& violations() const override { return findings_.violations(); }

@@ -365,13 +365,13 @@ void ChainNode::on_timer(TimerId) {
 // --- for clients ---
 
 void ChainNode::on_request(const Message& request) {
-  if (const RegisterProblem problem = problem_of_register_request(request.body);
+  if (const RegisterProblem problem = validate_register_request(request.body);
       !problem.text.empty()) {
     return refuse(request, problem.code, problem.text);
   }
   const bool is_read = request.body.string_or("type", "") == "read";
   if (is_read && bugs_.has(Bug::chain_read_any) && place() != master_place) {
-    return answer(request, carry_out(values_, request.body));
+    return answer(request, execute_register_request(values_, request.body));
   }
   if (view_.chain.empty()) {
     return refuse(request, ErrorCode::temporarily_unavailable, "the chain is not known yet");
@@ -470,12 +470,12 @@ void ChainNode::note(const Entry& entry) {
 
 void ChainNode::recover_entry(const Entry& entry) {
   note(entry);
-  carry_out(values_, entry.body);
+  execute_register_request(values_, entry.body);
 }
 
 void ChainNode::take(Entry entry) {
   note(entry);
-  Answered answer{entry.id, Value(carry_out(values_, entry.body))};
+  Answered answer{entry.id, Value(execute_register_request(values_, entry.body))};
   const bool answers = is_tail() || (is_head() && bugs_.has(Bug::chain_head_acks));
   if (answers) waiters_.push_back({size(), entry.asked_by, std::move(answer)});
   add(std::move(entry), {log_});
@@ -522,7 +522,7 @@ void ChainNode::handle(Place from, const Got& got) {
 
 void ChainNode::read(Place asked_by, const Ask& ask) {
   if (bugs_.has(Bug::chain_no_epoch)) {
-    return tell(asked_by, Answered{ask.id, Value(carry_out(values_, ask.body))});
+    return tell(asked_by, Answered{ask.id, Value(execute_register_request(values_, ask.body))});
   }
   // A check that was on its way before says nothing of the time in which this one came.
   reads_.push_back({asked_by, ask, last_check_ + 1});
@@ -545,8 +545,9 @@ void ChainNode::handle(Place, const Checked& checked) {
       read_if_clean(read.ask);
       continue;
     }
-    waiters_.push_back(
-        {size(), read.asked_by, {read.ask.id, Value(carry_out(values_, read.ask.body))}});
+    waiters_.push_back({size(),
+                        read.asked_by,
+                        {read.ask.id, Value(execute_register_request(values_, read.ask.body))}});
   }
   reads_.swap(later);
   if (!reads_.empty()) send(master_place, Check{++last_check_, view_.number});
@@ -583,7 +584,7 @@ void ChainNode::read_if_clean(const Ask& ask) {
   const bool is_dirty = last != last_writes_.end() && last->second > committed_;
   if (is_dirty && !bugs_.has(Bug::craq_serve_dirty)) return send(view_.chain.back(), ask);
   trace("chain.clean_read", {});
-  tell(place(), Answered{ask.id, Value(carry_out(values_, ask.body))});
+  tell(place(), Answered{ask.id, Value(execute_register_request(values_, ask.body))});
 }
 
 // --- simulation ---

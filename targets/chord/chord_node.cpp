@@ -188,7 +188,7 @@ Position ChordNode::place_on_ring(Place node) const {
 
 bool ChordNode::lies_between(Position from, Position it, Position to) const {
   if (bugs_.has(Bug::chord_wraparound)) return from == to || (from < it && it <= to);
-  return is_between(from, it, to);
+  return in_ring_interval(from, it, to);
 }
 
 void ChordNode::on_start(const Start& start) {

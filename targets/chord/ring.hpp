@@ -19,7 +19,7 @@ Position position_of(const Thing& thing) {
 
 // Returns whether `it` lies in the clockwise interval (from, to]. If `from` equals `to`, the
 // interval is the whole circle.
-inline bool is_between(Position from, Position it, Position to) {
+inline bool in_ring_interval(Position from, Position it, Position to) {
   const auto way = [&](Position there) {
     const Position length = (there - from + ring_size) % ring_size;
     return length == 0 ? ring_size : length;

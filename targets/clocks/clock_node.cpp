@@ -57,7 +57,7 @@ struct Back {
   static constexpr auto fields =
       std::tuple(field("number", &Back::number), field("stamp", &Back::stamp));
 };
-using PeerMessage = std::variant<Carry, Back, AskTime, TimeAnswer>;
+using PeerMessage = std::variant<Carry, Back, TimeRequest, TimeAnswer>;
 
 // What happens once a stamp is on the disk.
 struct Next {
@@ -87,7 +87,7 @@ class ClockNode final : public ClusterNode<ClockNode, PeerMessage, Stamp, Next> 
 
   // Intervals
   void tell_time(const Message& request);
-  void handle(Place from, const AskTime& ask);
+  void handle(Place from, const TimeRequest& ask);
   void handle(Place from, const TimeAnswer& told);
 
   Config config_;
@@ -115,7 +115,7 @@ void ClockNode::tell_time(const Message& request) {
   if (place() != 0) {
     if (!last_sync_ || now() - *last_sync_ >= std::chrono::milliseconds(config_.sync_ms)) {
       last_sync_ = now();
-      send(0, AskTime{now().count()});
+      send(0, TimeRequest{now().count()});
     }
     if (!true_time_.is_known()) {
       return refuse(request, ErrorCode::temporarily_unavailable,
@@ -130,14 +130,14 @@ void ClockNode::tell_time(const Message& request) {
          {{"type", "now_ok"}, {"earliest", interval.earliest}, {"latest", interval.latest}});
 }
 
-void ClockNode::handle(Place from, const AskTime& ask) {
+void ClockNode::handle(Place from, const TimeRequest& ask) {
   if (place() == 0) send(from, TimeAnswer{ask.asked, now().count()});
 }
 
 void ClockNode::handle(Place, const TimeAnswer& told) {
   const std::int64_t own = now().count();
   if (told.asked > own) return;
-  true_time_.learn(bugs_.has(Bug::truetime_no_round_trip) ? own : told.asked, own, told.time);
+  true_time_.synchronize(bugs_.has(Bug::truetime_no_round_trip) ? own : told.asked, own, told.time);
 }
 
 std::string ClockNode::describe() const {
@@ -162,7 +162,7 @@ void ClockNode::on_start(const Start& start) {
 void ClockNode::on_timer(TimerId) {
   set_timer(tick, config_.request_ms);
   for (const Message& late :
-       clients_.take_late(now() - std::chrono::milliseconds(config_.request_ms))) {
+       clients_.take_expired(now() - std::chrono::milliseconds(config_.request_ms))) {
     refuse(late, ErrorCode::timeout, "the other node did not answer");
   }
   std::erase_if(chains_, [&](const auto& chain) { return !clients_.has(chain.first); });

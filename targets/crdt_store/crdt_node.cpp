@@ -34,21 +34,21 @@ CrdtNode::CrdtNode(Config config, BugSet bugs)
 std::string CrdtNode::describe() const {
   return fmt::format("counter={} elements={} registers={} deleted={} sets={}",
                      objects_.counter.value(), objects_.elements.size(), objects_.registers.size(),
-                     objects_.deleted.size(), objects_.bags.size());
+                     objects_.deleted.size(), objects_.or_sets.size());
 }
 
 void CrdtNode::on_start(const Start& start) {
-  turn_ = place();
+  sync_peer_ = place();
   acked_.resize(start.nodes.size());
   Random numbers = recover(start, [&](const LogRecord& record) {
     if (const auto* operation = std::get_if<Operation>(&record)) {
       delivered_[operation->tag.first] = operation->tag.second;
     }
-    take(record);
+    apply_record(record);
   });
   // An answer to an earlier life must not be taken for one to this.
   first_ = last_ = numbers.between(1, std::int64_t{1} << 52);
-  for (const auto& [key, bag] : objects_.bags) {
+  for (const auto& [key, bag] : objects_.or_sets) {
     for (const auto& [tag, element] : bag.present) {
       if (tag.first == place()) updates_ = std::max(updates_, tag.second);
     }
@@ -57,7 +57,7 @@ void CrdtNode::on_start(const Start& start) {
     }
   }
   if (bugs_.has(Bug::orset_tag_reuse)) updates_ = 0;
-  changes_.clear();  // nothing is known of any peer, so each is sent everything
+  deltas_.clear();  // nothing is known of any peer, so each is sent everything
   trace("crdt.recover", {{"state", describe()}});
   set_timer(sync_timer, config_.sync_ms);
 }
@@ -66,10 +66,10 @@ void CrdtNode::on_timer(TimerId) {
   set_timer(sync_timer, config_.sync_ms);
   if (cluster_size() == 1) return;
   do {
-    turn_ = (turn_ + 1) % cluster_size();
-  } while (turn_ == place());
-  if (config_.by_operation != 0) return send(turn_, Digest{delivered_});
-  send_state(turn_);
+    sync_peer_ = (sync_peer_ + 1) % cluster_size();
+  } while (sync_peer_ == place());
+  if (config_.by_operation != 0) return send(sync_peer_, Digest{delivered_});
+  send_state(sync_peer_);
 }
 
 MergeRules CrdtNode::rules() const {
@@ -77,17 +77,18 @@ MergeRules CrdtNode::rules() const {
           bugs_.has(Bug::orset_remove_unobserved)};
 }
 
-void CrdtNode::on_safe(const LogRecord& record, const Waiting& waiting) {
-  take(record);
+void CrdtNode::on_safe(const LogRecord& record, const PendingAck& waiting) {
+  apply_record(record);
   if (waiting.request) accept(*waiting.request);
   if (waiting.number != 0) send(waiting.peer, Ack{waiting.number});
   const auto* operation = std::get_if<Operation>(&record);
-  if (operation != nullptr && operation->tag.first == place()) send_to_all(News{*operation});
+  if (operation != nullptr && operation->tag.first == place())
+    send_to_all(OperationBroadcast{*operation});
 }
 
-void CrdtNode::take(const LogRecord& record) {
+void CrdtNode::apply_record(const LogRecord& record) {
   if (const auto* delta = std::get_if<Objects>(&record)) {
-    take_delta(*delta);
+    merge_delta(*delta);
   } else {
     const auto& operation = std::get<Operation>(record);
     apply(operation);
@@ -99,12 +100,12 @@ void CrdtNode::take(const LogRecord& record) {
 
 void CrdtNode::begin_operation(Update update, const Message& request) {
   const std::int64_t number = ++delivered_[place()];
-  Slots after = delivered_;
+  ReplicaCounts after = delivered_;
   after[place()] = number - 1;
   add(Operation{{place(), number}, ++stamp_, std::move(after), std::move(update)}, {request});
 }
 
-void CrdtNode::handle(Place, const News& message) { receive(message.operation); }
+void CrdtNode::handle(Place, const OperationBroadcast& message) { receive(message.operation); }
 
 void CrdtNode::handle(Place from, const Digest& message) {
   Missing missing;
@@ -125,16 +126,16 @@ void CrdtNode::receive(const Operation& operation) {
   const bool is_known = operation.tag.second <= slot(delivered_, operation.tag.first);
   if (is_known && bugs_.has(Bug::opcrdt_no_dedup)) apply(operation);
   if (is_known) return;
-  early_.emplace(operation.tag, operation);
-  for (auto at = early_.begin(); at != early_.end();) {
+  buffered_.emplace(operation.tag, operation);
+  for (auto at = buffered_.begin(); at != buffered_.end();) {
     if (!is_deliverable(at->second)) {
       ++at;
       continue;
     }
     delivered_[at->first.first] = at->first.second;
     add(std::move(at->second));
-    early_.erase(at);
-    at = early_.begin();
+    buffered_.erase(at);
+    at = buffered_.begin();
   }
 }
 
@@ -152,12 +153,12 @@ void CrdtNode::apply(const Operation& operation) {
   stamp_ = std::max(stamp_, operation.stamp);
   if (update.is(Action::count) && update.value.is_integer()) {
     const std::int64_t amount = update.value.as_integer();
-    Slots& slots = amount > 0 ? objects_.counter.up : objects_.counter.down;
+    ReplicaCounts& slots = amount > 0 ? objects_.counter.up : objects_.counter.down;
     slots[operation.tag.first] += std::abs(amount);
   } else if (update.is(Action::insert)) {
     objects_.elements.insert(update.value);
   } else if (update.is(Action::put)) {
-    objects_.bags[update.key].present.emplace(operation.tag, update.value);
+    objects_.or_sets[update.key].present.emplace(operation.tag, update.value);
   } else if (update.is(Action::write)) {
     Objects change;
     const Tag written(operation.tag.first, operation.stamp);
@@ -172,8 +173,8 @@ void CrdtNode::apply(const Operation& operation) {
     objects_.registers.erase(update.key);
     if (!bugs_.has(Bug::crdt_delete_forgets)) objects_.deleted.insert(update.key);
   } else if (update.is(Action::erase)) {
-    const auto bag = objects_.bags.find(update.key);
-    if (bag == objects_.bags.end()) return;
+    const auto bag = objects_.or_sets.find(update.key);
+    if (bag == objects_.or_sets.end()) return;
     for (const Tag& tag : update.removed) bag->second.present.erase(tag);
   }
 }
@@ -187,15 +188,15 @@ Objects CrdtNode::delta_of(const Update& update) {
     const std::int64_t amount = update.value.as_integer();
     const bool is_up = amount > 0 || bugs_.has(Bug::pncounter_single_vector);
     std::int64_t& counted = is_up ? up_ : down_;
-    Slots& slots = is_up ? delta.counter.up : delta.counter.down;
-    const Slots& safe = is_up ? objects_.counter.up : objects_.counter.down;
+    ReplicaCounts& slots = is_up ? delta.counter.up : delta.counter.down;
+    const ReplicaCounts& safe = is_up ? objects_.counter.up : objects_.counter.down;
     if (!bugs_.has(Bug::gcounter_slot_restarts)) counted = std::max(counted, slot(safe, own));
     counted = std::max<std::int64_t>(0, counted + (is_up ? amount : -amount));
     slots.emplace(own, counted);
   } else if (update.is(Action::insert)) {
     delta.elements.insert(update.value);
   } else if (update.is(Action::put)) {
-    delta.bags[update.key].present.emplace(Tag(place(), ++updates_), update.value);
+    delta.or_sets[update.key].present.emplace(Tag(place(), ++updates_), update.value);
   } else if (update.is(Action::write)) {
     Version version{update.value, {place(), ++stamp_}, {}};
     if (const auto old = objects_.registers.find(update.key); old != objects_.registers.end()) {
@@ -205,26 +206,26 @@ Objects CrdtNode::delta_of(const Update& update) {
       }
     }
     delta.registers[update.key].push_back(std::move(version));
-  } else if (!update.removed.empty() || objects_.bags.contains(update.key)) {
-    delta.bags[update.key].removed = update.removed;
+  } else if (!update.removed.empty() || objects_.or_sets.contains(update.key)) {
+    delta.or_sets[update.key].removed = update.removed;
   } else if (!bugs_.has(Bug::crdt_delete_forgets)) {
     delta.deleted.insert(update.key);
   }
   return delta;
 }
 
-void CrdtNode::take_delta(const Objects& delta) {
+void CrdtNode::merge_delta(const Objects& delta) {
   merge(objects_, delta, rules());
   for (const auto& [key, versions] : delta.registers) {
     for (const Version& version : versions) stamp_ = std::max(stamp_, version.written.second);
   }
-  changes_.emplace(++last_, delta);
+  deltas_.emplace(++last_, delta);
   // What all others have need not be told again.
   std::int64_t minimum = last_;
   for (Place peer = 0; peer < static_cast<Place>(acked_.size()); ++peer) {
     if (peer != place()) minimum = std::min(minimum, acked_[static_cast<std::size_t>(peer)]);
   }
-  changes_.erase(changes_.begin(), changes_.upper_bound(minimum));
+  deltas_.erase(deltas_.begin(), deltas_.upper_bound(minimum));
 }
 
 void CrdtNode::send_state(Place peer) {
@@ -234,7 +235,7 @@ void CrdtNode::send_state(Place peer) {
     send(peer, State{last_, objects_});
   } else {
     Objects changes;
-    for (auto at = changes_.upper_bound(acked); at != changes_.end(); ++at) {
+    for (auto at = deltas_.upper_bound(acked); at != deltas_.end(); ++at) {
       merge(changes, at->second, {config_.multi_value != 0});
     }
     send(peer, State{last_, std::move(changes)});
@@ -243,7 +244,7 @@ void CrdtNode::send_state(Place peer) {
 }
 
 void CrdtNode::handle(Place from, const State& message) {
-  Objects news = news_in(message.objects, objects_, rules());
+  Objects news = missing_delta(message.objects, objects_, rules());
   if (news.is_empty()) return send(from, Ack{message.number});
   add(std::move(news), {std::nullopt, from, message.number});
 }
@@ -258,7 +259,7 @@ void CrdtNode::handle(Place from, const Ack& message) {
 void CrdtNode::on_request(const Message& message) {
   const Value body = with_subject(message.body, keyless_subject(config_.workload));
   if (body.string_or("type", "") == "read") return read(message, body);
-  std::optional<Update> update = update_in(body);
+  std::optional<Update> update = parse_update(body);
   if (!update) {
     return refuse(message, ErrorCode::not_supported,
                   "only read, write (key, value), delete (key) and add (element, or delta)");
@@ -279,7 +280,7 @@ void CrdtNode::read(const Message& request, const Value& body) {
   if (subject == ReadSubject::counter) return tell(objects_.counter.value());
   if (subject == ReadSubject::set) return tell(field_value(objects_.elements));
   const Value& key = *body.find("key");
-  if (const auto bag = objects_.bags.find(key); bag != objects_.bags.end()) {
+  if (const auto bag = objects_.or_sets.find(key); bag != objects_.or_sets.end()) {
     std::set<Value> elements;
     for (const auto& [tag, element] : bag->second.present) elements.insert(element);
     return tell(field_value(elements));
@@ -298,7 +299,7 @@ void CrdtNode::read(const Message& request, const Value& body) {
   answer(request, std::move(reply));
 }
 
-std::optional<Update> CrdtNode::update_in(const Value& body) const {
+std::optional<Update> CrdtNode::parse_update(const Value& body) const {
   const std::string type = body.string_or("type", "");
   const Value* key = body.find("key");
   const Value* value = body.find("value");
@@ -321,7 +322,7 @@ std::optional<Update> CrdtNode::update_in(const Value& body) const {
   }
   if (type != "delete" || key == nullptr) return std::nullopt;
   Update update = make_update(Action::erase, *key, Value());
-  if (const auto bag = objects_.bags.find(*key); bag != objects_.bags.end()) {
+  if (const auto bag = objects_.or_sets.find(*key); bag != objects_.or_sets.end()) {
     for (const auto& [tag, held] : bag->second.present) update.removed.insert(tag);
   }
   return update;

@@ -5,8 +5,8 @@
 // propagated. So no peer can know a higher count for this replica than it recovers after a restart.
 //
 // State-based replication sends State, which the peer answers with Ack once it is durable. Op-based
-// replication broadcasts each operation as `News`. To repair losses, a replica sends its vector
-// clock as Digest and gets Missing back.
+// replication broadcasts each operation as `OperationBroadcast`. To repair losses, a replica sends
+// its vector clock as Digest and gets Missing back.
 #pragma once
 
 #include <optional>
@@ -41,7 +41,7 @@ struct Operation {
   static constexpr std::string_view type = "operation";
   Tag tag;
   std::int64_t stamp = 0;
-  Slots after;  // causal dependencies: the origin's vector clock
+  ReplicaCounts after;  // causal dependencies: the origin's vector clock
   Update update;
   static constexpr auto fields =
       std::tuple(field("after", &Operation::after), field("stamp", &Operation::stamp),
@@ -61,14 +61,14 @@ struct Ack {
   std::int64_t number = 0;
   static constexpr auto fields = std::tuple(field("number", &Ack::number));
 };
-struct News {
+struct OperationBroadcast {
   static constexpr std::string_view type = "news";
   Operation operation;
-  static constexpr auto fields = std::tuple(field("operation", &News::operation));
+  static constexpr auto fields = std::tuple(field("operation", &OperationBroadcast::operation));
 };
 struct Digest {
   static constexpr std::string_view type = "digest";
-  Slots clock;
+  ReplicaCounts clock;
   static constexpr auto fields = std::tuple(field("clock", &Digest::clock));
 };
 struct Missing {
@@ -77,17 +77,17 @@ struct Missing {
   static constexpr auto fields = std::tuple(field("operations", &Missing::operations));
 };
 
-using PeerMessage = std::variant<State, Ack, News, Digest, Missing>;
+using PeerMessage = std::variant<State, Ack, OperationBroadcast, Digest, Missing>;
 using LogRecord = std::variant<Objects, Operation>;
 
 // Whom to acknowledge once a log record is durable: a client, or a peer that sent a State.
-struct Waiting {
+struct PendingAck {
   std::optional<Message> request = std::nullopt;
   Place peer = 0;
   std::int64_t number = 0;  // the number of that State; 0 if there was none
 };
 
-class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Waiting> {
+class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, PendingAck> {
  public:
   explicit CrdtNode(Config config = {}, BugSet bugs = {});
   std::string describe() const override;
@@ -99,25 +99,25 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Wait
   friend ClusterNode;
   void on_start(const Start& start);
   void on_timer(TimerId timer);
-  void on_safe(const LogRecord& record, const Waiting& waiting);
-  void take(const LogRecord& record);
+  void on_safe(const LogRecord& record, const PendingAck& waiting);
+  void apply_record(const LogRecord& record);
   MergeRules rules() const;
 
   // Client requests
   void on_request(const Message& message);
   void read(const Message& request, const Value& body);
-  std::optional<Update> update_in(const Value& body) const;
+  std::optional<Update> parse_update(const Value& body) const;
 
   // State-based replication
   Objects delta_of(const Update& update);
-  void take_delta(const Objects& delta);
+  void merge_delta(const Objects& delta);
   void send_state(Place peer);
   void handle(Place from, const State& message);
   void handle(Place from, const Ack& message);
 
   // Op-based replication
   void begin_operation(Update update, const Message& request);
-  void handle(Place from, const News& message);
+  void handle(Place from, const OperationBroadcast& message);
   void handle(Place from, const Digest& message);
   void handle(Place from, const Missing& message);
   void receive(const Operation& operation);
@@ -129,7 +129,7 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Wait
 
   Objects objects_;         // durable and visible
   std::int64_t stamp_ = 0;  // the highest timestamp seen
-  Place turn_ = 0;          // the last peer contacted, in round-robin order
+  Place sync_peer_ = 0;     // the last peer contacted, in round-robin order
 
   // State-based replication.
   std::int64_t updates_ = 0;  // counts local additions, to make unique tags
@@ -137,13 +137,13 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Wait
   std::int64_t down_ = 0;     // the same for decrements
   std::int64_t first_ = 0;    // this incarnation's deltas are numbered from here
   std::int64_t last_ = 0;
-  std::map<std::int64_t, Objects> changes_;  // deltas that some peer may lack, by number
-  std::vector<std::int64_t> acked_;          // by peer; 0 before its first Ack
+  std::map<std::int64_t, Objects> deltas_;  // deltas that some peer may lack, by number
+  std::vector<std::int64_t> acked_;         // by peer; 0 before its first Ack
 
   // Op-based replication.
-  Slots delivered_;                                     // includes operations not yet durable
+  ReplicaCounts delivered_;                             // includes operations not yet durable
   std::map<Place, std::vector<Operation>> operations_;  // durable operations, by origin
-  std::map<Tag, Operation> early_;                      // buffered until deliverable
+  std::map<Tag, Operation> buffered_;                   // buffered until deliverable
 };
 
 }  // namespace faultrig::crdt_store

@@ -9,10 +9,10 @@ const CrdtNode* crdt(const Node* node) { return static_cast<const CrdtNode*>(nod
 
 // "n5 has element 500 of set 8, and n1 does not"; empty where `one` has all that `other` has.
 std::string missing_element(const CrdtNode& one, const CrdtNode& other) {
-  for (const auto& [key, bag] : other.objects().bags) {
-    const auto own = one.objects().bags.find(key);
+  for (const auto& [key, bag] : other.objects().or_sets) {
+    const auto own = one.objects().or_sets.find(key);
     for (const auto& [tag, element] : bag.present) {
-      if (own != one.objects().bags.end() && own->second.present.contains(tag)) continue;
+      if (own != one.objects().or_sets.end() && own->second.present.contains(tag)) continue;
       return fmt::format("n{} has element {} of set {}, and n{} does not", other.place() + 1,
                          element.to_string(), key.to_string(), one.place() + 1);
     }
@@ -23,7 +23,7 @@ std::string missing_element(const CrdtNode& one, const CrdtNode& other) {
 }  // namespace
 
 void Invariants::compare_slots(const CrdtNode& owner, const CrdtNode& other) {
-  const auto look = [&](const Slots& its, const Slots& others) {
+  const auto look = [&](const ReplicaCounts& its, const ReplicaCounts& others) {
     const std::int64_t own = slot(its, owner.place());
     const std::int64_t told = slot(others, owner.place());
     if (told <= own) return;

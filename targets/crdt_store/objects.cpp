@@ -8,15 +8,15 @@ namespace {
 // What a sum that went wrong may come to, far from overflow.
 constexpr std::int64_t max_counted = std::int64_t{1} << 50;
 
-void merge_slots(Slots& mine, const Slots& theirs, bool sums) {
+void merge_slots(ReplicaCounts& mine, const ReplicaCounts& theirs, bool sums) {
   for (const auto& [place, count] : theirs) {
     std::int64_t& own = mine[place];
     own = sums ? std::min(own + count, max_counted) : std::max(own, count);
   }
 }
 
-Slots new_slots(const Slots& theirs, const Slots& mine, bool sums) {
-  Slots news;
+ReplicaCounts new_slots(const ReplicaCounts& theirs, const ReplicaCounts& mine, bool sums) {
+  ReplicaCounts news;
   for (const auto& [place, count] : theirs) {
     if (sums || count > slot(mine, place)) news.emplace(place, count);
   }
@@ -45,8 +45,8 @@ void merge_register(Register& mine, const Register& theirs, const MergeRules& ru
   }
 }
 
-void merge_bag(Bag& mine, const Bag& theirs, const MergeRules& rules) {
-  if (rules.empties_bags && !theirs.removed.empty()) {
+void merge_bag(OrSet& mine, const OrSet& theirs, const MergeRules& rules) {
+  if (rules.removes_unobserved && !theirs.removed.empty()) {
     for (const auto& [tag, element] : mine.present) mine.removed.insert(tag);
   }
   mine.removed.insert(theirs.removed.begin(), theirs.removed.end());
@@ -56,8 +56,8 @@ void merge_bag(Bag& mine, const Bag& theirs, const MergeRules& rules) {
   std::erase_if(mine.present, [&](const auto& item) { return mine.removed.contains(item.first); });
 }
 
-Bag new_in_bag(const Bag& theirs, const Bag& mine) {
-  Bag news;
+OrSet new_in_bag(const OrSet& theirs, const OrSet& mine) {
+  OrSet news;
   for (const auto& [tag, element] : theirs.present) {
     if (!mine.present.contains(tag) && !mine.removed.contains(tag)) {
       news.present.emplace(tag, element);
@@ -68,7 +68,7 @@ Bag new_in_bag(const Bag& theirs, const Bag& mine) {
   return news;
 }
 
-std::int64_t sum_of(const Slots& slots) {
+std::int64_t sum_of(const ReplicaCounts& slots) {
   std::int64_t sum = 0;
   for (const auto& [place, count] : slots) sum += count;
   return sum;
@@ -76,7 +76,7 @@ std::int64_t sum_of(const Slots& slots) {
 
 }  // namespace
 
-std::int64_t slot(const Slots& slots, Place place) {
+std::int64_t slot(const ReplicaCounts& slots, Place place) {
   const auto at = slots.find(place);
   return at == slots.end() ? 0 : at->second;
 }
@@ -85,7 +85,7 @@ std::int64_t Counter::value() const { return sum_of(up) - sum_of(down); }
 
 bool Objects::is_empty() const {
   return counter.up.empty() && counter.down.empty() && elements.empty() && registers.empty() &&
-         deleted.empty() && bags.empty();
+         deleted.empty() && or_sets.empty();
 }
 
 void merge(Objects& mine, const Objects& theirs, const MergeRules& rules) {
@@ -97,10 +97,10 @@ void merge(Objects& mine, const Objects& theirs, const MergeRules& rules) {
   for (const auto& [key, versions] : theirs.registers) {
     if (!mine.deleted.contains(key)) merge_register(mine.registers[key], versions, rules);
   }
-  for (const auto& [key, bag] : theirs.bags) merge_bag(mine.bags[key], bag, rules);
+  for (const auto& [key, bag] : theirs.or_sets) merge_bag(mine.or_sets[key], bag, rules);
 }
 
-Objects news_in(const Objects& theirs, const Objects& mine, const MergeRules& rules) {
+Objects missing_delta(const Objects& theirs, const Objects& mine, const MergeRules& rules) {
   Objects news;
   news.counter.up = new_slots(theirs.counter.up, mine.counter.up, rules.sums_slots);
   news.counter.down = new_slots(theirs.counter.down, mine.counter.down, rules.sums_slots);
@@ -117,10 +117,10 @@ Objects news_in(const Objects& theirs, const Objects& mine, const MergeRules& ru
     }
     if (!left.empty()) news.registers.emplace(key, std::move(left));
   }
-  for (const auto& [key, bag] : theirs.bags) {
-    const auto own = mine.bags.find(key);
-    Bag left = new_in_bag(bag, own == mine.bags.end() ? Bag() : own->second);
-    if (!left.present.empty() || !left.removed.empty()) news.bags.emplace(key, std::move(left));
+  for (const auto& [key, bag] : theirs.or_sets) {
+    const auto own = mine.or_sets.find(key);
+    OrSet left = new_in_bag(bag, own == mine.or_sets.end() ? OrSet() : own->second);
+    if (!left.present.empty() || !left.removed.empty()) news.or_sets.emplace(key, std::move(left));
   }
   return news;
 }

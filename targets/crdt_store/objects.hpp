@@ -15,16 +15,17 @@
 
 namespace faultrig::crdt_store {
 
-using Slots = std::map<Place, std::int64_t>;  // a count per replica; each changes only its own
-using Tag = std::pair<Place, std::int64_t>;   // identifies an update: its origin and its number
+using ReplicaCounts =
+    std::map<Place, std::int64_t>;           // a count per replica; each changes only its own
+using Tag = std::pair<Place, std::int64_t>;  // identifies an update: its origin and its number
 
 // Returns that replica's count, or 0 if it has none.
-std::int64_t slot(const Slots& slots, Place place);
+std::int64_t slot(const ReplicaCounts& slots, Place place);
 
 // A PN-counter: two counters that only grow.
 struct Counter {
-  Slots up;
-  Slots down;
+  ReplicaCounts up;
+  ReplicaCounts down;
   std::int64_t value() const;
   static constexpr auto fields =
       std::tuple(field("down", &Counter::down), field("up", &Counter::up));
@@ -32,8 +33,8 @@ struct Counter {
 
 struct Version {
   Value value;
-  Tag written;  // the writer and its Lamport timestamp
-  Slots seen;   // version vector: the latest timestamp observed from each replica
+  Tag written;         // the writer and its Lamport timestamp
+  ReplicaCounts seen;  // version vector: the latest timestamp observed from each replica
   static constexpr auto fields =
       std::tuple(field("seen", &Version::seen), field("value", &Version::value),
                  field("written", &Version::written));
@@ -43,11 +44,11 @@ struct Version {
 using Register = std::vector<Version>;
 
 // An observed-remove set: a removal affects only the tags it has seen, so a concurrent add wins.
-struct Bag {
+struct OrSet {
   std::map<Tag, Value> present;
   std::set<Tag> removed;
   static constexpr auto fields =
-      std::tuple(field("present", &Bag::present), field("removed", &Bag::removed));
+      std::tuple(field("present", &OrSet::present), field("removed", &OrSet::removed));
 };
 
 struct Objects {
@@ -56,9 +57,9 @@ struct Objects {
   std::set<Value> elements;  // a G-set
   std::map<Value, Register> registers;
   std::set<Value> deleted;  // tombstones: register keys form a 2P-set, so they never come back
-  std::map<Value, Bag> bags;
+  std::map<Value, OrSet> or_sets;
   static constexpr auto fields =
-      std::tuple(field("bags", &Objects::bags), field("counter", &Objects::counter),
+      std::tuple(field("bags", &Objects::or_sets), field("counter", &Objects::counter),
                  field("deleted", &Objects::deleted), field("elements", &Objects::elements),
                  field("registers", &Objects::registers));
   bool is_empty() const;
@@ -68,11 +69,11 @@ struct Objects {
 struct MergeRules {
   bool keeps_all_versions = false;
   bool sums_slots = false;
-  bool empties_bags = false;
+  bool removes_unobserved = false;
 };
 
 void merge(Objects& mine, const Objects& theirs, const MergeRules& rules);
 // Returns the part of `theirs` that would change `mine` in a merge.
-Objects news_in(const Objects& theirs, const Objects& mine, const MergeRules& rules);
+Objects missing_delta(const Objects& theirs, const Objects& mine, const MergeRules& rules);
 
 }  // namespace faultrig::crdt_store

@@ -4,7 +4,7 @@
 
 namespace faultrig::crdt_text {
 
-bool Sequence::has(const WordName& name) const {
+bool Sequence::has(const WordId& name) const {
   return name == beginning || std::ranges::find(words_, name, &Word::name) != words_.end();
 }
 
@@ -16,21 +16,21 @@ void Sequence::apply(const Edit& edit) {
     if (bugs_.has(Bug::text_tombstone_dropped)) words_.erase(word);
     return;
   }
-  WordName left = bugs_.has(Bug::text_index_not_name) ? name_at(edit.index) : edit.at;
+  WordId left = bugs_.has(Bug::text_index_not_name) ? id_at(edit.index) : edit.at;
   const std::int64_t count = std::ssize(edit.words);
   for (std::int64_t i = 0; i < count; ++i) {
     const std::string& text = edit.words[static_cast<std::size_t>(i)];
     if (bugs_.has(Bug::text_interleave)) {
-      put(left, {{edit.stamp + count - 1 - i, edit.author}, text});
+      insert_after(left, {{edit.stamp + count - 1 - i, edit.author}, text});
     } else {
-      put(left, {{edit.stamp + i, edit.author}, text});
+      insert_after(left, {{edit.stamp + i, edit.author}, text});
       left = {edit.stamp + i, edit.author};
     }
   }
 }
 
 // What follows a newer word was written after it, and is newer still: all of that is passed.
-void Sequence::put(const WordName& left, Word word) {
+void Sequence::insert_after(const WordId& left, Word word) {
   auto at = std::ranges::find(words_, left, &Word::name);
   at = at == words_.end() ? words_.begin() : at + 1;
   const auto is_newer = [&](const Word& other) {
@@ -49,8 +49,8 @@ std::vector<std::string> Sequence::text() const {
   return text;
 }
 
-WordName Sequence::name_at(std::int64_t index) const {
-  WordName name = beginning;
+WordId Sequence::id_at(std::int64_t index) const {
+  WordId name = beginning;
   for (const Word& word : words_) {
     if (!word.is_erased && index-- > 0) name = word.name;
   }

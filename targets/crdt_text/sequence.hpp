@@ -18,15 +18,15 @@
 
 namespace faultrig::crdt_text {
 
-using WordName = std::pair<std::int64_t, std::int64_t>;  // Lamport timestamp and author
-inline constexpr WordName beginning{0, 0};
+using WordId = std::pair<std::int64_t, std::int64_t>;  // Lamport timestamp and author
+inline constexpr WordId beginning{0, 0};
 
 // Inserts `words` after `at`, with consecutive timestamps. If `words` is empty, deletes `at`.
 struct Edit {
   static constexpr std::string_view type = "edit";
   std::int64_t author = 0;
   std::int64_t number = 0;  // the author's sequence number, from 1
-  WordName at;
+  WordId at;
   std::int64_t index = 0;  // how many words its author saw before it
   std::int64_t stamp = 0;
   std::vector<std::string> words;
@@ -40,21 +40,21 @@ class Sequence {
  public:
   explicit Sequence(BugSet bugs = {}) : bugs_(bugs) {}
   // Returns whether the word is known. An edit may be applied once its `at` is.
-  bool has(const WordName& name) const;
+  bool has(const WordId& name) const;
   void apply(const Edit& edit);
 
   std::vector<std::string> text() const;
   // Returns the id of the index-th visible word, counting from 1. Returns the last word's id if
   // there are fewer, and `beginning` for 0.
-  WordName name_at(std::int64_t index) const;
+  WordId id_at(std::int64_t index) const;
 
  private:
   struct Word {
-    WordName name;
+    WordId name;
     std::string text;
     bool is_erased = false;
   };
-  void put(const WordName& left, Word word);
+  void insert_after(const WordId& left, Word word);
 
   BugSet bugs_;
   std::vector<Word> words_;

@@ -80,15 +80,15 @@ void TextNode::on_request(const Message& request) {
   const auto words = field_from<std::vector<std::string>>(said ? *said : Value());
   const std::int64_t at = request.body.integer_or("at", -1);
   if (type == "insert" && words && !words->empty() && at >= 0 && at <= largest_field) {
-    make({place(), 0, sequence_.name_at(at), at, clock_ + 1, *words});
+    make({place(), 0, sequence_.id_at(at), at, clock_ + 1, *words});
   } else if (type == "erase") {
     const std::vector<std::string> text = sequence_.text();
     const auto word = std::ranges::find(text, request.body.string_or("word", ""));
     if (word == text.end()) {
-      return decline(request, ErrorCode::key_does_not_exist, "the text has no such word");
+      return reply_error(request, ErrorCode::key_does_not_exist, "the text has no such word");
     }
     const std::int64_t index = word - text.begin();
-    make({place(), 0, sequence_.name_at(index + 1), index, 0, {}});
+    make({place(), 0, sequence_.id_at(index + 1), index, 0, {}});
   } else if (type != "read") {
     return refuse(request, ErrorCode::not_supported,
                   "only read, insert (at, words) and erase (word)");
@@ -101,7 +101,7 @@ void TextNode::on_request(const Message& request) {
 
 void TextNode::make(Edit edit) {
   edit.number = version()[static_cast<std::size_t>(place())] + 1;
-  keep(edit, !bugs_.has(Bug::text_ack_before_store));
+  log_and_apply(edit, !bugs_.has(Bug::text_ack_before_store));
   post_to_all(Edits{{std::move(edit)}});
 }
 
@@ -121,7 +121,7 @@ void TextNode::handle(Place, const Edits& news) {
   for (const Edit& edit : news.edits) {
     const bool is_next = edit.author < cluster_size() &&
                          edit.number == version()[static_cast<std::size_t>(edit.author)] + 1;
-    if (is_next && (!waits || sequence_.has(edit.at))) keep(edit);
+    if (is_next && (!waits || sequence_.has(edit.at))) log_and_apply(edit);
   }
 }
 

@@ -36,13 +36,13 @@ class EpaxosNode final : public WriteAheadNode<EpaxosNode, PeerMessage, Record> 
   static constexpr TimerId tick = 1;
   struct Instance {
     Ballot promised = 0;
-    Votes votes;
+    AcceptorState votes;
     std::optional<Attributes> committed;
     std::optional<NodeTime> due;  // when this node takes it over
     std::int64_t attempts = 0;
   };
   struct Key {
-    std::map<Cell, Instance> instances;
+    std::map<InstanceRef, Instance> instances;
     Frontier known, committed, executed;  // the highest of each leader
     std::int64_t position = 0;            // so many were executed
   };
@@ -51,7 +51,7 @@ class EpaxosNode final : public WriteAheadNode<EpaxosNode, PeerMessage, Record> 
     Ballot ballot = 0;
     Attributes attributes;
     bool is_unanimous = true;
-    std::map<Place, Votes> answers = {};
+    std::map<Place, AcceptorState> answers = {};
   };
 
   void on_start(const Start& start);
@@ -141,7 +141,7 @@ Frontier EpaxosNode::dependencies_of(const InstanceId& id) {
 }
 
 void EpaxosNode::on_request(const Message& request) {
-  if (const RegisterProblem problem = problem_of_register_request(request.body);
+  if (const RegisterProblem problem = validate_register_request(request.body);
       !problem.text.empty()) {
     return refuse(request, problem.code, problem.text);
   }
@@ -154,7 +154,7 @@ void EpaxosNode::on_request(const Message& request) {
   clients_.emplace(id, request);
   Round& round = rounds_[id];
   round.attributes = attributes;
-  keep(Prepared{id, 0, {attributes, false, std::nullopt, 0}});
+  log_and_apply(Prepared{id, 0, {attributes, false, std::nullopt, 0}});
   post_to_all(PreAccept{id, 0, attributes});
 }
 
@@ -177,29 +177,29 @@ const EpaxosNode::Instance* EpaxosNode::open_to(Place from, const InstanceId& id
 void EpaxosNode::handle(Place from, const PreAccept& proposal) {
   const InstanceId& id = proposal.id;
   const Instance* instance = open_to(from, id, proposal.ballot);
-  if (instance == nullptr || proposal.attributes.after.size() != nodes()) return;
+  if (instance == nullptr || proposal.attributes.deps.size() != nodes()) return;
   // The leader has given its own answer with the proposal.
   const bool is_own = proposal.ballot == 0 && id.leader == place();
   // A second answer might differ from the vote on the disk.
-  if (proposal.ballot == 0 && instance->votes.seen && !is_own) return;
-  Frontier after = proposal.attributes.after;
-  if (!is_own) widen(after, dependencies_of(id));
-  Votes votes = instance->votes;
-  if (!votes.seen) {
-    votes.seen = proposal.attributes;
-    votes.has_agreed = proposal.ballot == 0 && after == proposal.attributes.after;
+  if (proposal.ballot == 0 && instance->votes.pre_accepted && !is_own) return;
+  Frontier after = proposal.attributes.deps;
+  if (!is_own) merge_frontier(after, dependencies_of(id));
+  AcceptorState votes = instance->votes;
+  if (!votes.pre_accepted) {
+    votes.pre_accepted = proposal.attributes;
+    votes.has_agreed = proposal.ballot == 0 && after == proposal.attributes.deps;
   }
-  if (!is_own) keep(Prepared{id, proposal.ballot, votes});
+  if (!is_own) log_and_apply(Prepared{id, proposal.ballot, votes});
   post(from, PreAccepted{id, proposal.ballot, {Value(), after}});
 }
 
 void EpaxosNode::handle(Place from, const Accept& proposal) {
   const Instance* instance = open_to(from, proposal.id, proposal.ballot);
   if (instance == nullptr) return;
-  Votes votes = instance->votes;
+  AcceptorState votes = instance->votes;
   votes.accepted = proposal.attributes;
-  votes.accepted_in = proposal.ballot;
-  keep(Prepared{proposal.id, proposal.ballot, votes});
+  votes.accepted_ballot = proposal.ballot;
+  log_and_apply(Prepared{proposal.id, proposal.ballot, votes});
   post(from, Accepted{proposal.id, proposal.ballot});
 }
 
@@ -207,7 +207,7 @@ void EpaxosNode::handle(Place from, const Prepare& prepare) {
   const Instance* instance = open_to(from, prepare.id, prepare.ballot);
   if (instance == nullptr) return;
   const Prepared promise{prepare.id, prepare.ballot, instance->votes};
-  if (prepare.ballot > instance->promised) keep(promise);
+  if (prepare.ballot > instance->promised) log_and_apply(promise);
   post(from, promise);
 }
 
@@ -215,8 +215,8 @@ void EpaxosNode::handle(Place from, const Prepare& prepare) {
 
 void EpaxosNode::handle(Place, const Commit& commit) {
   const bool is_sound =
-      commit.id.leader < cluster_size() && commit.attributes.after.size() == nodes();
-  if (is_sound && !instance_at(commit.id).committed) keep(commit);
+      commit.id.leader < cluster_size() && commit.attributes.deps.size() == nodes();
+  if (is_sound && !instance_at(commit.id).committed) log_and_apply(commit);
 }
 
 void EpaxosNode::handle(Place from, const Missing& missing) {
@@ -239,20 +239,22 @@ void EpaxosNode::apply(const Commit& commit) {
   rounds_.erase(commit.id);
   Key& key = key_named(commit.id.key);
   raise(key.committed, commit.id);
-  widen(key.known, commit.attributes.after);
+  merge_frontier(key.known, commit.attributes.deps);
   if (!bugs_.has(Bug::epaxos_executes_at_commit)) return execute_ready(commit.id.key, key);
   execute(commit.id, key);
 }
 
 void EpaxosNode::execute_ready(const Value& name, Key& key) {
-  const Dependencies dependencies = [&key](Cell cell) -> const Frontier* {
+  const Dependencies dependencies = [&key](InstanceRef cell) -> const Frontier* {
     const auto at = key.instances.find(cell);
     if (at == key.instances.end() || !at->second.committed) return nullptr;
-    return &at->second.committed->after;
+    return &at->second.committed->deps;
   };
-  for (std::vector<Cell> cells; !(cells = next_component(key.executed, dependencies)).empty();) {
+  for (std::vector<InstanceRef> cells;
+       !(cells = next_component(key.executed, dependencies)).empty();) {
     if (bugs_.has(Bug::epaxos_no_scc_order)) {
-      std::ranges::stable_sort(cells, {}, [this](Cell cell) { return cell.second != place(); });
+      std::ranges::stable_sort(cells, {},
+                               [this](InstanceRef cell) { return cell.second != place(); });
     }
     for (const auto& [number, leader] : cells) execute({name, leader, number}, key);
   }
@@ -264,10 +266,11 @@ void EpaxosNode::execute(const InstanceId& id, Key& key) {
   Value::Map result = error_body(ErrorCode::abort, "no majority has heard of the command");
   // Nobody need depend on what does nothing, so it has no place in the order.
   if (!command.is_nil()) {
-    result = carry_out(values_, command);
-    announce("epaxos.execute", {{"instance", fmt::format("n{}.{}", id.leader + 1, id.number)},
-                                {"key", id.key},
-                                {"position", ++key.position}});
+    result = execute_register_request(values_, command);
+    trace_when_durable("epaxos.execute",
+                       {{"instance", fmt::format("n{}.{}", id.leader + 1, id.number)},
+                        {"key", id.key},
+                        {"position", ++key.position}});
   }
   if (const auto client = clients_.extract(id)) reply(client.mapped(), std::move(result));
 }
@@ -287,8 +290,8 @@ void EpaxosNode::handle(Place from, const PreAccepted& answer) {
   Round* round = round_in(answer.id, answer.ballot, Round::Phase::pre_accepting);
   if (round == nullptr) return;
   round->answers[from];
-  round->is_unanimous = round->is_unanimous && answer.attributes.after == round->attributes.after;
-  widen(round->attributes.after, answer.attributes.after);
+  round->is_unanimous = round->is_unanimous && answer.attributes.deps == round->attributes.deps;
+  merge_frontier(round->attributes.deps, answer.attributes.deps);
   if (round->answers.size() < majority()) return;
   if (round->ballot > 0 || !round->is_unanimous) return take_slow_path(answer.id, *round);
   const std::size_t fast_quorum =
@@ -314,13 +317,14 @@ void EpaxosNode::handle(Place from, const Accepted& answer) {
 void EpaxosNode::decide(const InstanceId& id, const Round& round) {
   const Commit commit{id, round.ballot, round.attributes};
   const bool is_fast = round.phase == Round::Phase::pre_accepting;
-  keep(commit);
+  log_and_apply(commit);
   const Value after = commit.attributes.command.is_nil() ? Value("does nothing")
-                                                         : field_value(commit.attributes.after);
-  announce("epaxos.commit", {{"after", after},
-                             {"instance", fmt::format("n{}.{}", id.leader + 1, id.number)},
-                             {"key", commit.id.key},
-                             {"path", is_fast ? "fast" : "slow"}});
+                                                         : field_value(commit.attributes.deps);
+  trace_when_durable("epaxos.commit",
+                     {{"after", after},
+                      {"instance", fmt::format("n{}.{}", id.leader + 1, id.number)},
+                      {"key", commit.id.key},
+                      {"path", is_fast ? "fast" : "slow"}});
   post_to_all(commit);
 }
 
@@ -363,7 +367,7 @@ void EpaxosNode::watch_over(const Value& name, Key& key) {
       const Ballot ballot =
           (instance.promised / cluster_size() + instance.attempts) * cluster_size() + place();
       rounds_[id] = {Round::Phase::preparing, ballot, {}};
-      keep(Prepared{id, ballot, instance.votes});
+      log_and_apply(Prepared{id, ballot, instance.votes});
       post_to_all(Prepare{id, ballot});
     }
   }
@@ -379,14 +383,15 @@ void EpaxosNode::handle(Place from, const Prepared& answer) {
 
 // A majority has said what it did. Whatever may be committed somewhere must be committed again.
 void EpaxosNode::go_on_from_votes(const InstanceId& id, Round& round) {
-  const Votes *accepted = nullptr, *agreed = nullptr, *seen = nullptr;
+  const AcceptorState *accepted = nullptr, *agreed = nullptr, *seen = nullptr;
   std::size_t agreeing = 0;
   for (const auto& [voter, votes] : round.answers) {
-    if (votes.accepted && (accepted == nullptr || votes.accepted_in > accepted->accepted_in)) {
+    if (votes.accepted &&
+        (accepted == nullptr || votes.accepted_ballot > accepted->accepted_ballot)) {
       accepted = &votes;
     }
-    if (votes.seen) seen = &votes;
-    if (!votes.seen || !votes.has_agreed) continue;
+    if (votes.pre_accepted) seen = &votes;
+    if (!votes.pre_accepted || !votes.has_agreed) continue;
     agreed = &votes;
     ++agreeing;
   }
@@ -396,9 +401,9 @@ void EpaxosNode::go_on_from_votes(const InstanceId& id, Round& round) {
   if (accepted != nullptr && !bugs_.has(Bug::epaxos_recovery_ignores_accepted)) {
     round.attributes = *accepted->accepted;
   } else if (may_be_fast) {
-    round.attributes = *agreed->seen;
+    round.attributes = *agreed->pre_accepted;
   } else if (seen != nullptr) {
-    round.attributes = *seen->seen;
+    round.attributes = *seen->pre_accepted;
     round.phase = Round::Phase::pre_accepting;
     round.answers.clear();
     return post_to_all(PreAccept{id, round.ballot, round.attributes});

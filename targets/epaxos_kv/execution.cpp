@@ -6,18 +6,18 @@ namespace faultrig::epaxos_kv {
 namespace {
 
 // All that the next instance of this leader reaches; empty if one of them is not committed.
-std::vector<Cell> reach_of(std::size_t leader, const Frontier& executed,
-                           const Dependencies& dependencies) {
+std::vector<InstanceRef> reach_of(std::size_t leader, const Frontier& executed,
+                                  const Dependencies& dependencies) {
   Frontier visited = executed, reached = executed;
   ++reached[leader];
-  std::vector<Cell> cells;
+  std::vector<InstanceRef> cells;
   while (visited != reached) {
     for (std::size_t row = 0; row < reached.size(); ++row) {
       if (visited[row] == reached[row]) continue;
       cells.emplace_back(++visited[row], static_cast<Place>(row));
       const Frontier* after = dependencies(cells.back());
       if (after == nullptr) return {};
-      widen(reached, *after);
+      merge_frontier(reached, *after);
     }
   }
   return cells;
@@ -25,17 +25,18 @@ std::vector<Cell> reach_of(std::size_t leader, const Frontier& executed,
 
 }  // namespace
 
-void widen(Frontier& frontier, const Frontier& other) {
+void merge_frontier(Frontier& frontier, const Frontier& other) {
   for (std::size_t row = 0; row < std::min(frontier.size(), other.size()); ++row) {
     frontier[row] = std::max(frontier[row], other[row]);
   }
 }
 
 // Each instance reaches the next one of its leader. So the smallest reach of those is a component.
-std::vector<Cell> next_component(const Frontier& executed, const Dependencies& dependencies) {
-  std::vector<Cell> smallest;
+std::vector<InstanceRef> next_component(const Frontier& executed,
+                                        const Dependencies& dependencies) {
+  std::vector<InstanceRef> smallest;
   for (std::size_t leader = 0; leader < executed.size(); ++leader) {
-    std::vector<Cell> cells = reach_of(leader, executed, dependencies);
+    std::vector<InstanceRef> cells = reach_of(leader, executed, dependencies);
     if (!cells.empty() && (smallest.empty() || cells.size() < smallest.size()))
       smallest.swap(cells);
   }

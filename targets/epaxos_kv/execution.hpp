@@ -15,14 +15,15 @@
 
 namespace faultrig::epaxos_kv {
 
-using Cell = std::pair<std::int64_t, Place>;  // an instance of one key: its number and leader
+using InstanceRef =
+    std::pair<std::int64_t, Place>;  // an instance of one key: its number and leader
 // Returns an instance's dependencies, with one entry per leader, or null if it is not committed.
-using Dependencies = std::function<const Frontier*(Cell)>;
+using Dependencies = std::function<const Frontier*(InstanceRef)>;
 
 // Sets `frontier` to the element-wise maximum of both.
-void widen(Frontier& frontier, const Frontier& other);
+void merge_frontier(Frontier& frontier, const Frontier& other);
 
 // Returns the next component in execution order, or nothing if all wait for a commit.
-std::vector<Cell> next_component(const Frontier& executed, const Dependencies& dependencies);
+std::vector<InstanceRef> next_component(const Frontier& executed, const Dependencies& dependencies);
 
 }  // namespace faultrig::epaxos_kv

@@ -36,44 +36,46 @@ struct InstanceId {
 };
 
 struct Attributes {
-  Value command;   // nil for a no-op
-  Frontier after;  // the dependencies
+  Value command;  // nil for a no-op
+  Frontier deps;  // the dependencies
   static constexpr auto fields =
-      std::tuple(field("after", &Attributes::after), field("command", &Attributes::command));
+      std::tuple(field("after", &Attributes::deps), field("command", &Attributes::command));
 };
 
 // The common layout of most messages about an instance.
 template <TypeName name>
-struct Word {
+struct InstanceMessage {
   static constexpr std::string_view type = name.text;
   InstanceId id;
   Ballot ballot = 0;
   Attributes attributes = {};
-  static constexpr auto fields = std::tuple(field("attributes", &Word::attributes),
-                                            field("ballot", &Word::ballot), field("id", &Word::id));
+  static constexpr auto fields =
+      std::tuple(field("attributes", &InstanceMessage::attributes),
+                 field("ballot", &InstanceMessage::ballot), field("id", &InstanceMessage::id));
 };
-using PreAccept = Word<"pre_accept">;
-using PreAccepted = Word<"pre_accepted">;  // with the dependencies that its sender knows
-using Accept = Word<"accept">;
-using Accepted = Word<"accepted">;  // without attributes
-using Commit = Word<"commit">;
-using Prepare = Word<"prepare">;  // without attributes
+using PreAccept = InstanceMessage<"pre_accept">;
+using PreAccepted = InstanceMessage<"pre_accepted">;  // with the dependencies that its sender knows
+using Accept = InstanceMessage<"accept">;
+using Accepted = InstanceMessage<"accepted">;  // without attributes
+using Commit = InstanceMessage<"commit">;
+using Prepare = InstanceMessage<"prepare">;  // without attributes
 
 // A replica's acceptor state for an instance that it does not know to be committed.
-struct Votes {
-  std::optional<Attributes> seen;  // the attributes that a PreAccept proposed
-  bool has_agreed = false;         // it pre-accepted the leader's attributes unchanged (fast path)
+struct AcceptorState {
+  std::optional<Attributes> pre_accepted;  // the attributes that a PreAccept proposed
+  bool has_agreed = false;  // it pre-accepted the leader's attributes unchanged (fast path)
   std::optional<Attributes> accepted;
-  Ballot accepted_in = 0;
-  static constexpr auto fields =
-      std::tuple(field("accepted", &Votes::accepted), field("accepted_in", &Votes::accepted_in),
-                 field("has_agreed", &Votes::has_agreed), field("seen", &Votes::seen));
+  Ballot accepted_ballot = 0;
+  static constexpr auto fields = std::tuple(field("accepted", &AcceptorState::accepted),
+                                            field("accepted_in", &AcceptorState::accepted_ballot),
+                                            field("has_agreed", &AcceptorState::has_agreed),
+                                            field("seen", &AcceptorState::pre_accepted));
 };
 struct Prepared {
   static constexpr std::string_view type = "prepared";
   InstanceId id;
   Ballot ballot = 0;
-  Votes votes;
+  AcceptorState votes;
   static constexpr auto fields =
       std::tuple(field("ballot", &Prepared::ballot), field("id", &Prepared::id),
                  field("votes", &Prepared::votes));

@@ -52,7 +52,7 @@ struct Feed {
   static constexpr auto fields =
       std::tuple(field("behind", &Feed::behind), field("events", &Feed::events));
 };
-using PeerMessage = std::variant<HandedOn, HandedBack, Fetch, Feed>;
+using PeerMessage = std::variant<ForwardedRequest, ForwardedReply, Fetch, Feed>;
 
 // What a view shows of one stream.
 struct Row {
@@ -90,8 +90,8 @@ class EventNode final : public ClusterNode<EventNode, PeerMessage, Record, Place
   void on_timer(TimerId timer);
   void on_request(const Message& request);
   void on_safe(const Record& record, Place asked_by);
-  void handle(Place from, const HandedOn& command);
-  void handle(Place from, const HandedBack& back);
+  void handle(Place from, const ForwardedRequest& command);
+  void handle(Place from, const ForwardedReply& back);
   void handle(Place from, const Fetch& fetch);
 
   // Projection
@@ -151,7 +151,7 @@ void EventNode::on_start(const Start& start) {
 void EventNode::on_timer(TimerId) {
   set_timer(tick, config_.tick_ms);
   for (const Message& late :
-       clients_.take_late(now() - std::chrono::milliseconds(config_.request_ms))) {
+       clients_.take_expired(now() - std::chrono::milliseconds(config_.request_ms))) {
     refuse(late, ErrorCode::timeout, "the store does not answer");
   }
   project();
@@ -168,19 +168,19 @@ void EventNode::on_request(const Message& request) {
   if (!is_known || stream.empty()) {
     return refuse(request, ErrorCode::not_supported, "only append, view and history, of a stream");
   }
-  if (type != "view") return tell(store, HandedOn{clients_.add(request, now()), body});
+  if (type != "view") return tell(store, ForwardedRequest{clients_.add(request, now()), body});
   readers_.push_back({request, stream, body.integer_or("at_least", 0), now()});
   answer_readers();
 }
 
-void EventNode::handle(Place, const HandedBack& back) {
+void EventNode::handle(Place, const ForwardedReply& back) {
   const std::optional<Message> client = clients_.take(back.number);
   if (client && back.body.is_map()) answer(*client, back.body.as_map());
 }
 
 // --- the store ---
 
-void EventNode::handle(Place from, const HandedOn& command) {
+void EventNode::handle(Place from, const ForwardedRequest& command) {
   if (place() != store || !commands_.insert(command.number).second) return;
   const Value& body = command.body;
   const std::string stream = body.string_or("stream", "");
@@ -189,16 +189,16 @@ void EventNode::handle(Place from, const HandedOn& command) {
     for (const Event& event : events_) {
       if (event.stream == stream) amounts.emplace_back(event.amount);
     }
-    return tell(from, HandedBack{command.number,
-                                 Value::map({{"type", "history_ok"}, {"events", Value(amounts)}})});
+    return tell(from, ForwardedReply{command.number, Value::map({{"type", "history_ok"},
+                                                                 {"events", Value(amounts)}})});
   }
   std::int64_t& version = versions_[stream];
   const std::int64_t position = ++last_position_;
   if (body.integer_or("expected", 0) != version && !bugs_.has(Bug::es_no_expected_version)) {
-    return tell(from,
-                HandedBack{command.number,
-                           Value(error_body(ErrorCode::precondition_failed,
-                                            fmt::format("the stream has version {}", version)))});
+    return tell(
+        from, ForwardedReply{command.number,
+                             Value(error_body(ErrorCode::precondition_failed,
+                                              fmt::format("the stream has version {}", version)))});
   }
   add(Event{position, stream, ++version, body.integer_or("amount", 0), command.number}, from);
 }
@@ -207,8 +207,8 @@ void EventNode::on_safe(const Record& record, Place asked_by) {
   const auto* event = std::get_if<Event>(&record);
   if (event == nullptr) return;
   events_.push_back(*event);
-  tell(asked_by,
-       HandedBack{event->number, Value::map({{"type", "append_ok"}, {"version", event->version}})});
+  tell(asked_by, ForwardedReply{event->number,
+                                Value::map({{"type", "append_ok"}, {"version", event->version}})});
 }
 
 void EventNode::handle(Place from, const Fetch& fetch) {

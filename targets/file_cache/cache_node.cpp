@@ -57,10 +57,10 @@ struct Forgotten {
   static constexpr auto fields =
       std::tuple(field("file", &Forgotten::file), field("version", &Forgotten::version));
 };
-using PeerMessage = std::variant<HandedOn, HandedBack, Grant, Recall, Forgotten>;
+using PeerMessage = std::variant<ForwardedRequest, ForwardedReply, Grant, Recall, Forgotten>;
 
 // A write that was executed.
-using Written = HandedOn;
+using Written = ForwardedRequest;
 
 class CacheNode final : public ClusterNode<CacheNode, PeerMessage, Written, Place> {
  public:
@@ -76,7 +76,7 @@ class CacheNode final : public ClusterNode<CacheNode, PeerMessage, Written, Plac
   };
   struct Job {
     Place asked_by = 0;
-    HandedOn request;
+    ForwardedRequest request;
   };
   struct File {
     std::int64_t version = 1;
@@ -89,13 +89,13 @@ class CacheNode final : public ClusterNode<CacheNode, PeerMessage, Written, Plac
   void on_timer(TimerId timer);
   void on_request(const Message& request);
   void on_safe(const Written& written, Place asked_by);
-  void handle(Place from, const HandedBack& back);
+  void handle(Place from, const ForwardedReply& back);
   void handle(Place from, const Grant& grant);
   void handle(Place from, const Recall& recall);
   NodeTime lease_clock() const;
 
   // Server
-  void handle(Place from, const HandedOn& request);
+  void handle(Place from, const ForwardedRequest& request);
   void handle(Place from, const Forgotten& forgotten);
   void go_on(const Value& name, File& file);
   bool may_write(const Value& name, File& file);
@@ -126,7 +126,7 @@ std::string CacheNode::describe() const {
 void CacheNode::on_start(const Start& start) {
   Random rng = recover(start, [this](const Written& written) {
     requests_.insert(written.number);
-    carry_out(contents_, written.body);
+    execute_register_request(contents_, written.body);
   });
   clients_.begin(rng);
   begun_ = now();
@@ -137,7 +137,7 @@ void CacheNode::on_start(const Start& start) {
 void CacheNode::on_timer(TimerId) {
   set_timer(tick, config_.tick_ms);
   const NodeTime late = now() - std::chrono::milliseconds(config_.request_ms);
-  for (const Message& client : clients_.take_late(late)) {
+  for (const Message& client : clients_.take_expired(late)) {
     refuse(client, ErrorCode::timeout, "the server does not answer");
   }
   std::erase_if(asked_, [&](const auto& read) { return read.second < late; });
@@ -149,7 +149,7 @@ NodeTime CacheNode::lease_clock() const {
 }
 
 void CacheNode::on_request(const Message& request) {
-  if (const RegisterProblem problem = problem_of_register_request(request.body);
+  if (const RegisterProblem problem = validate_register_request(request.body);
       !problem.text.empty()) {
     return refuse(request, problem.code, problem.text);
   }
@@ -164,10 +164,10 @@ void CacheNode::on_request(const Message& request) {
   }
   const std::int64_t number = clients_.add(request, now());
   if (is_read) asked_[number] = lease_clock();
-  tell(server, HandedOn{number, request.body});
+  tell(server, ForwardedRequest{number, request.body});
 }
 
-void CacheNode::handle(Place, const HandedBack& back) {
+void CacheNode::handle(Place, const ForwardedReply& back) {
   const std::optional<Message> client = clients_.take(back.number);
   if (client && back.body.is_map()) answer(*client, back.body.as_map());
 }
@@ -196,7 +196,7 @@ void CacheNode::handle(Place from, const Recall& recall) {
 
 // --- the server ---
 
-void CacheNode::handle(Place from, const HandedOn& request) {
+void CacheNode::handle(Place from, const ForwardedRequest& request) {
   const Value* const name = request.body.find("key");
   if (place() != server || name == nullptr || !requests_.insert(request.number).second) return;
   File& file = files_[*name];
@@ -223,16 +223,16 @@ bool CacheNode::may_write(const Value& name, File& file) {
 void CacheNode::go_on(const Value& name, File& file) {
   while (!file.jobs.empty() && !file.is_writing) {
     const Job job = file.jobs.front();
-    const HandedOn& request = job.request;
+    const ForwardedRequest& request = job.request;
     if (request.body.string_or("type", "") != "read") {
       if (!may_write(name, file)) return;
       file.is_writing = true;
       return add(request, job.asked_by);
     }
     file.jobs.pop_front();
-    const Value content(carry_out(contents_, request.body));
+    const Value content(execute_register_request(contents_, request.body));
     if (job.asked_by == place()) {  // it needs no copy
-      handle(place(), HandedBack{request.number, content});
+      handle(place(), ForwardedReply{request.number, content});
       continue;
     }
     file.leases[job.asked_by] = now() + std::chrono::milliseconds(config_.lease_ms);
@@ -243,7 +243,8 @@ void CacheNode::go_on(const Value& name, File& file) {
 void CacheNode::on_safe(const Written& written, Place asked_by) {
   const Value name = *written.body.find("key");
   File& file = files_[name];
-  const HandedBack back{written.number, Value(carry_out(contents_, written.body))};
+  const ForwardedReply back{written.number,
+                            Value(execute_register_request(contents_, written.body))};
   ++file.version;
   file.is_writing = false;
   file.jobs.pop_front();

@@ -44,13 +44,13 @@ Mail::Mail(boost::asio::io_context& context, const HostOptions& options,
       deliver_(std::move(deliver)),
       state_{std::chrono::steady_clock::now().time_since_epoch().count(), {}, {}},
       latency_(latency_asked_for()),
-      late_timer_(context),
+      delay_timer_(context),
       listener_(context, options.self, names_of_peers(options), options.peers.at(options.self),
-                [this](Message message) { take(std::move(message)); }) {}
+                [this](Message message) { receive(std::move(message)); }) {}
 
 void Mail::connect() { links_.emplace(context_, options_.self, peers_of(options_), options_.seed); }
 
-void Mail::take(Message message) {
+void Mail::receive(Message message) {
   if (message.src == runner_name) return on_greeting(message.src);
   if (is_maelstrom_service(message.src)) {
     if (message.type() == runner_greeting) return on_greeting(message.src);
@@ -102,25 +102,25 @@ void Mail::to_service(const Message& message) {
 
 void Mail::after_latency(std::function<void()> act) {
   if (latency_.count() <= 0) return act();
-  late_.push_back({std::chrono::steady_clock::now() + latency_, std::move(act)});
-  if (late_.size() == 1) await_late();
+  delayed_.push_back({std::chrono::steady_clock::now() + latency_, std::move(act)});
+  if (delayed_.size() == 1) arm_delay_timer();
 }
 
-void Mail::await_late() {
-  late_timer_.expires_at(late_.front().due);
-  late_timer_.async_wait([this](boost::system::error_code error) {
+void Mail::arm_delay_timer() {
+  delay_timer_.expires_at(delayed_.front().due);
+  delay_timer_.async_wait([this](boost::system::error_code error) {
     if (error) return;
     const auto now = std::chrono::steady_clock::now();
-    while (!late_.empty() && late_.front().due <= now) {
-      const std::function<void()> act = std::move(late_.front().act);
-      late_.pop_front();
+    while (!delayed_.empty() && delayed_.front().due <= now) {
+      const std::function<void()> act = std::move(delayed_.front().act);
+      delayed_.pop_front();
       act();
     }
-    if (!late_.empty()) await_late();
+    if (!delayed_.empty()) arm_delay_timer();
   });
 }
 
-void Mail::remark(const std::string& text) {
+void Mail::warn(const std::string& text) {
   log_line(options_.self, "the program: " + text);
   state_.remarks.push_back(text);
 }

@@ -29,30 +29,30 @@ class Mail {
   void connect();
   void send(const Message& message);
   // Logs a problem with the node's program, and keeps it for the run's report.
-  void remark(const std::string& text);
+  void warn(const std::string& text);
   // Sends the reason for the node's exit to the runner at once. The caller has already logged it.
   void say_farewell(const std::string& why);
 
  private:
-  struct Late {
+  struct DelayedAction {
     std::chrono::steady_clock::time_point due;
     std::function<void()> act;
   };
 
-  void take(Message message);
+  void receive(Message message);
   void on_greeting(const std::string& name);
   void to_service(const Message& message);
   void after_latency(std::function<void()> act);
-  void await_late();
+  void arm_delay_timer();
 
   boost::asio::io_context& context_;
   const HostOptions& options_;
   std::function<void(Message)> deliver_;
-  StateOfNode state_;
+  NodeHostReport state_;
   std::deque<Message> waiting_;  // messages for services that have not connected yet
   const std::chrono::milliseconds latency_;
-  std::deque<Late> late_;  // the earliest first
-  boost::asio::steady_timer late_timer_;
+  std::deque<DelayedAction> delayed_;  // the earliest first
+  boost::asio::steady_timer delay_timer_;
   Listener listener_;
   std::optional<PeerLinks> links_;
 };

@@ -135,7 +135,7 @@ class PlainHost {
     output_.async_read_some(asio::buffer(chunk_), [this](error_code error, std::size_t size) {
       if (error == asio::error::eof) {
         throw EnvironmentError(
-            "cannot go on:", fmt::format("the program: {}", program_.how_it_ended()), 0);
+            "cannot go on:", fmt::format("the program: {}", program_.describe_exit()), 0);
       }
       if (error) throw EnvironmentError("cannot read", "the program's output", error.value());
       received_.append(chunk_.data(), size);
@@ -175,13 +175,13 @@ class PlainHost {
                       error.what()));
     }
     if (!program_.has_answered_init && answers_init(message)) return begin();
-    if (message.dest == greeter_name) return;
+    if (message.dest == init_sender_name) return;
     if (is_client(message.dest)) remark(requests_.on_answer(message));
     mail_->send(message);
   }
 
   void remark(const std::string& text) {
-    if (!text.empty()) mail_->remark(text);
+    if (!text.empty()) mail_->warn(text);
   }
 
   // A program that is paused with its host is not looked at meanwhile, so its time stands still.
@@ -192,7 +192,7 @@ class PlainHost {
       if (has_closed_input_) {
         throw EnvironmentError("cannot go on:", "the program closed its standard input", 0);
       }
-      program_.look();
+      program_.check_health();
       if (++looked_times_ % looks_a_second == 0) remark(requests_.on_second());
       look_later();
     });
@@ -261,9 +261,9 @@ std::string AnsweredRequests::on_second() {
 bool answers_init(const Message& message) {
   const std::string type = message.type();
   if (type != "init_ok" && type != "error") return false;
-  const bool has_number = message.body.integer_or("in_reply_to", -1) == init_number;
+  const bool has_number = message.body.integer_or("in_reply_to", -1) == init_msg_id;
   if (type == "error") {
-    const bool is_ours = message.dest == greeter_name || message.dest == runner_name;
+    const bool is_ours = message.dest == init_sender_name || message.dest == runner_name;
     if (!has_number || !is_ours) return false;
     throw InitRefused(fmt::format("the program answers `init` with an error: {}",
                                   message.body.string_or("text", "no text")));
@@ -271,7 +271,7 @@ bool answers_init(const Message& message) {
   if (has_number) return true;
   throw EnvironmentError(
       "cannot understand", "the program's init_ok", 0,
-      fmt::format("its in_reply_to is not the msg_id of `init`, {}", init_number));
+      fmt::format("its in_reply_to is not the msg_id of `init`, {}", init_msg_id));
 }
 
 int run_plain_program(PlainProgram program, const HostOptions& options) {

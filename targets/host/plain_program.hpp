@@ -26,15 +26,15 @@ struct PlainProgram {
   bool has_answered_init = true;
   std::vector<std::string> greetings = {};  // lines to send first, once it has answered `init`
   // Called when the program has closed its output. Ends it if necessary, and describes its exit.
-  std::function<std::string()> how_it_ended = {};
+  std::function<std::string()> describe_exit = {};
   // Called several times a second. Throws if the program must be stopped.
-  std::function<void()> look = {};
+  std::function<void()> check_health = {};
 };
 
 // The sender of `init` and the greetings, and the msg_id of `init`. The name looks like a client's,
 // but no client of a run has it.
-inline constexpr const char* greeter_name = "c1000000000";
-inline constexpr std::int64_t init_number = 1;
+inline constexpr const char* init_sender_name = "c1000000000";
+inline constexpr std::int64_t init_msg_id = 1;
 
 // Thrown when the program answers `init` with an error.
 struct InitRefused : std::runtime_error {

@@ -70,7 +70,7 @@ struct Block {
   static constexpr std::string_view type = "block";
   View view = 0;
   Certificate parent;
-  std::vector<HandedOn> requests;
+  std::vector<ForwardedRequest> requests;
   std::int64_t variant = 0;  // tells a liar's blocks of one view apart
   static constexpr auto fields =
       std::tuple(field("parent", &Block::parent), field("requests", &Block::requests),
@@ -105,7 +105,7 @@ struct Blocks {
   std::vector<Block> blocks;  // parents first
   static constexpr auto fields = std::tuple(field("blocks", &Blocks::blocks));
 };
-using PeerMessage = std::variant<HandedOn, Block, Vote, Wish, Fetch, Blocks>;
+using PeerMessage = std::variant<ForwardedRequest, Block, Vote, Wish, Fetch, Blocks>;
 
 using Proposed = NumberMessage<"proposed">;  // in this view
 using Record = std::variant<Block, Vote, Proposed>;
@@ -130,7 +130,7 @@ class HotstuffNode final : public WriteAheadNode<HotstuffNode, PeerMessage, Reco
   void apply(const Block& block);
   void apply(const Vote& vote);
   void apply(const Proposed& proposed) { proposed_ = proposed.number; }
-  void handle(Place from, const HandedOn& request);
+  void handle(Place from, const ForwardedRequest& request);
   void handle(Place from, const Block& block);
   void handle(Place from, const Fetch& fetch);
   void handle(Place from, const Blocks& fetched);
@@ -171,7 +171,8 @@ class HotstuffNode final : public WriteAheadNode<HotstuffNode, PeerMessage, Reco
   std::map<Place, View> wishes_;
   std::map<std::pair<View, Hash>, Certificate> votes_;
 
-  std::map<std::int64_t, std::pair<HandedOn, NodeTime>> pending_;  // by number, and since when
+  std::map<std::int64_t, std::pair<ForwardedRequest, NodeTime>>
+      pending_;  // by number, and since when
   std::set<std::int64_t> executed_;
   RegisterMap values_;
   WaitingClients clients_;
@@ -204,14 +205,14 @@ std::size_t HotstuffNode::quorum() const {
 }
 
 void HotstuffNode::on_request(const Message& request) {
-  if (const RegisterProblem problem = problem_of_register_request(request.body);
+  if (const RegisterProblem problem = validate_register_request(request.body);
       !problem.text.empty()) {
     return refuse(request, problem.code, problem.text);
   }
-  post_to_all(HandedOn{clients_.add(request, now()), request.body});
+  post_to_all(ForwardedRequest{clients_.add(request, now()), request.body});
 }
 
-void HotstuffNode::handle(Place, const HandedOn& request) {
+void HotstuffNode::handle(Place, const ForwardedRequest& request) {
   if (executed_.contains(request.number)) return;
   pending_.try_emplace(request.number, request, now());
   propose(false);
@@ -234,7 +235,7 @@ void HotstuffNode::handle(Place from, const Block& block) {
 
 void HotstuffNode::store(const Block& block) {
   const bool fits = blocks_.contains(block.parent.block) && block.view > block.parent.view;
-  if (fits && !blocks_.contains(block.hash()) && block.parent.has(quorum())) keep(block);
+  if (fits && !blocks_.contains(block.hash()) && block.parent.has(quorum())) log_and_apply(block);
 }
 
 void HotstuffNode::handle(Place from, const Fetch& fetch) {
@@ -271,8 +272,8 @@ void HotstuffNode::vote_if_safe() {
   if (is(config_.silent) || (!lies() && (!is_new || !respects_lock))) return;
   const Hash hash = block.hash();
   const Vote vote{block.view, hash, seal_of(place(), block.view, hash)};
-  keep(vote, !bugs_.has(Bug::hotstuff_vote_state_volatile));
-  if (!lies()) announce("hotstuff.vote", {{"block", hash}, {"view", block.view}});
+  log_and_apply(vote, !bugs_.has(Bug::hotstuff_vote_state_volatile));
+  if (!lies()) trace_when_durable("hotstuff.vote", {{"block", hash}, {"view", block.view}});
   post(leader_of(block.view + 1), vote);
 }
 
@@ -302,12 +303,12 @@ void HotstuffNode::commit(Hash hash) {
     committed_ = next;
     failures_ = 0;
     if (!lies()) {
-      announce("hotstuff.commit", {{"block", next}, {"height", blocks_.at(next).height}});
+      trace_when_durable("hotstuff.commit", {{"block", next}, {"height", blocks_.at(next).height}});
     }
-    for (const HandedOn& request : block_at(next).requests) {
+    for (const ForwardedRequest& request : block_at(next).requests) {
       pending_.erase(request.number);
       if (!executed_.insert(request.number).second) continue;
-      Value::Map result = carry_out(values_, request.body);
+      Value::Map result = execute_register_request(values_, request.body);
       if (const auto client = clients_.take(request.number)) reply(*client, std::move(result));
     }
   }
@@ -318,8 +319,8 @@ void HotstuffNode::commit(Hash hash) {
 void HotstuffNode::on_timer(TimerId) {
   set_timer(tick, config_.tick_ms);
   const NodeTime late = now() - max_wait;
-  for (const Message& client : clients_.take_late(late)) {
-    decline(client, ErrorCode::timeout, "no block with the request was committed in time");
+  for (const Message& client : clients_.take_expired(late)) {
+    reply_error(client, ErrorCode::timeout, "no block with the request was committed in time");
   }
   std::erase_if(pending_, [&](const auto& entry) { return entry.second.second < late; });
   if (!blocks_.contains(highest_.block)) {
@@ -376,7 +377,7 @@ void HotstuffNode::handle(Place from, const Vote& vote) {
   certificate.block = vote.block;
   const bool is_new = certificate.seals.emplace(from, vote.seal).second;
   if (!is_new || certificate.seals.size() != quorum()) return;
-  announce("hotstuff.certify", {{"block", vote.block}, {"view", vote.view}});
+  trace_when_durable("hotstuff.certify", {{"block", vote.block}, {"view", vote.view}});
   learn(certificate);
   propose(false);
 }
@@ -392,13 +393,14 @@ void HotstuffNode::propose(bool may_be_empty) {
   std::set<std::int64_t> on_the_way;
   for (Hash hash = block.parent.block; block_at(hash).view > block_at(committed_).view;
        hash = parent_of(hash)) {
-    for (const HandedOn& request : block_at(hash).requests) on_the_way.insert(request.number);
+    for (const ForwardedRequest& request : block_at(hash).requests)
+      on_the_way.insert(request.number);
   }
   for (const auto& [number, waiting] : pending_) {
     if (block.requests.size() == max_requests) break;
     if (!on_the_way.contains(number)) block.requests.push_back(waiting.first);
   }
-  keep(Proposed{view_}, !bugs_.has(Bug::hotstuff_vote_state_volatile));
+  log_and_apply(Proposed{view_}, !bugs_.has(Bug::hotstuff_vote_state_volatile));
   if (is(config_.equivocates)) return propose_two(std::move(block));
   post_to_all(std::move(block));
 }

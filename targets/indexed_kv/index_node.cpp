@@ -45,7 +45,7 @@ struct Entered {
   Entry entry;
   static constexpr auto fields = std::tuple(field("entry", &Entered::entry));
 };
-using PeerMessage = std::variant<HandedOn, HandedBack, Entry, Entered>;
+using PeerMessage = std::variant<ForwardedRequest, ForwardedReply, Entry, Entered>;
 using Record = std::variant<Row, Entry, Entered>;
 
 class IndexNode final : public WriteAheadNode<IndexNode, PeerMessage, Record> {
@@ -65,8 +65,8 @@ class IndexNode final : public WriteAheadNode<IndexNode, PeerMessage, Record> {
   void on_start(const Start& start);
   void on_timer(TimerId timer);
   void on_request(const Message& request);
-  void handle(Place from, const HandedOn& request);
-  void handle(Place from, const HandedBack& back);
+  void handle(Place from, const ForwardedRequest& request);
+  void handle(Place from, const ForwardedReply& back);
   void handle(Place from, const Entry& entry);
   void handle(Place from, const Entered& entered);
   void apply(const Row& row);
@@ -111,8 +111,8 @@ void IndexNode::on_timer(TimerId) {
     for (const Entry& entry : kept.owed) post(home_of(entry.row.value), entry);
   }
   for (const Message& late :
-       clients_.take_late(now() - std::chrono::milliseconds(config_.request_ms))) {
-    decline(late, ErrorCode::timeout, "a node did not answer");
+       clients_.take_expired(now() - std::chrono::milliseconds(config_.request_ms))) {
+    reply_error(late, ErrorCode::timeout, "a node did not answer");
   }
 }
 
@@ -125,15 +125,16 @@ void IndexNode::on_request(const Message& request) {
     return refuse(request, ErrorCode::not_supported,
                   "only put (key, value, version from 1) and find (value)");
   }
-  post(home_of(*body.find(is_put ? "key" : "value")), HandedOn{clients_.add(request, now()), body});
+  post(home_of(*body.find(is_put ? "key" : "value")),
+       ForwardedRequest{clients_.add(request, now()), body});
 }
 
-void IndexNode::handle(Place, const HandedBack& back) {
+void IndexNode::handle(Place, const ForwardedReply& back) {
   const std::optional<Message> client = clients_.take(back.number);
   if (client && back.body.is_map()) reply(*client, back.body.as_map());
 }
 
-void IndexNode::handle(Place from, const HandedOn& request) {
+void IndexNode::handle(Place from, const ForwardedRequest& request) {
   if (is_search(request.body)) {
     Value::List keys;
     if (const auto entries = index_.find(*request.body.find("value")); entries != index_.end()) {
@@ -142,12 +143,12 @@ void IndexNode::handle(Place from, const HandedOn& request) {
       }
     }
     const Value found = Value::map({{"type", "find_ok"}, {"keys", std::move(keys)}});
-    return post(from, HandedBack{request.number, found});
+    return post(from, ForwardedReply{request.number, found});
   }
   const std::optional<Row> row = field_from<Row>(request.body);
   if (!row) return;
   Kept& kept = rows_[row->key];
-  if (row->version > kept.row.version) keep(*row);
+  if (row->version > kept.row.version) log_and_apply(*row);
   if (kept.row != *row) return;  // a later one has come first; this may be a copy of what was done
   kept.askers[request.number] = from;
   answer_if_indexed(kept);
@@ -174,7 +175,7 @@ void IndexNode::apply(const Row& row) {
 void IndexNode::handle(Place, const Entered& entered) {
   const auto kept = rows_.find(entered.entry.row.key);
   if (kept == rows_.end() || !kept->second.owed.contains(entered.entry)) return;
-  keep(entered);
+  log_and_apply(entered);
   answer_if_indexed(kept->second);
 }
 
@@ -185,7 +186,7 @@ void IndexNode::apply(const Entered& entered) {
 void IndexNode::answer_if_indexed(Kept& kept) {
   if (!kept.owed.empty() && !bugs_.has(Bug::index_ack_before_update)) return;
   for (const auto& [number, node] : std::exchange(kept.askers, {})) {
-    post(node, HandedBack{number, Value::map({{"type", "put_ok"}})});
+    post(node, ForwardedReply{number, Value::map({{"type", "put_ok"}})});
   }
 }
 
@@ -193,7 +194,8 @@ void IndexNode::answer_if_indexed(Kept& kept) {
 
 void IndexNode::handle(Place from, const Entry& entry) {
   const bool is_new = entry.row.version > index_[entry.row.value][entry.row.key].row.version;
-  if (is_new || bugs_.has(Bug::index_any_order)) keep(entry, !bugs_.has(Bug::index_volatile));
+  if (is_new || bugs_.has(Bug::index_any_order))
+    log_and_apply(entry, !bugs_.has(Bug::index_volatile));
   post(from, Entered{entry});
 }
 

@@ -180,7 +180,7 @@ namespace {
 
 constexpr std::int64_t answers_in_a_lookup = 8;  // so many times `answer_ms` it may take
 
-class BucketWatch final : public StepWatch {
+class BucketWatch final : public StepObserver {
  public:
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
     const auto* node = static_cast<const KademliaNode*>(nodes[stepped]);
@@ -255,7 +255,7 @@ void KademliaNode::postpone(Held& held) {
 // The sender has stored it on the other holders as well, so this node need not do so soon.
 void KademliaNode::handle(Place from, const Store& store) {
   meet(from);
-  if (!values_.contains(store.key)) keep(store, !bugs_.has(Bug::kad_values_volatile));
+  if (!values_.contains(store.key)) log_and_apply(store, !bugs_.has(Bug::kad_values_volatile));
   postpone(values_[store.key]);
   post(from, Stored{store.lookup});
 }
@@ -350,7 +350,7 @@ void KademliaNode::finish(std::int64_t number, const std::vector<Place>& closest
   const bool is_futile =
       looks ? silent >= config_.k : std::ssize(closest) < std::min(config_.k, cluster_size());
   if (lookup.client && is_futile) {
-    decline(*lookup.client, ErrorCode::temporarily_unavailable, "too few nodes answer");
+    reply_error(*lookup.client, ErrorCode::temporarily_unavailable, "too few nodes answer");
   } else if (looks) {
     reply(*lookup.client, {{"type", "get_ok"}, {"silent", silent}});
   } else {
@@ -366,7 +366,7 @@ void KademliaNode::give_up_late() {
   std::erase_if(lookups_, [&](const auto& entry) {
     const Lookup& lookup = entry.second;
     if (now() - lookup.began < answers_in_a_lookup * max_wait) return false;
-    if (lookup.client) decline(*lookup.client, ErrorCode::timeout, "nodes do not answer");
+    if (lookup.client) reply_error(*lookup.client, ErrorCode::timeout, "nodes do not answer");
     return true;
   });
   std::set<std::int64_t> held_up;

@@ -18,11 +18,11 @@ namespace faultrig {
 
 using AccountBalances = std::map<std::int64_t, std::int64_t>;
 
-struct MoneyOrder {
+struct TransferRequest {
   std::int64_t from = 0, to = 0, amount = 0;
   static constexpr auto fields =
-      std::tuple(field("amount", &MoneyOrder::amount), field("from", &MoneyOrder::from),
-                 field("to", &MoneyOrder::to));
+      std::tuple(field("amount", &TransferRequest::amount), field("from", &TransferRequest::from),
+                 field("to", &TransferRequest::to));
 };
 
 // The defaults are those of the workload.
@@ -41,7 +41,7 @@ struct Accounts {
     return total / accounts + (account < total % accounts ? 1 : 0);
   }
   // Returns the initial balances on node `place`. Account i is stored on node i modulo `nodes`.
-  AccountBalances first_balances(Place place, Place nodes) const {
+  AccountBalances initial_balances(Place place, Place nodes) const {
     AccountBalances balances;
     for (std::int64_t account = place; account < accounts; account += nodes) {
       balances[account] = first_balance(account);
@@ -49,8 +49,8 @@ struct Accounts {
     return balances;
   }
   // Parses a request. Returns nullopt unless it is a valid transfer between existing accounts.
-  std::optional<MoneyOrder> order_in(const Value& request) const {
-    const std::optional<MoneyOrder> order = field_from<MoneyOrder>(request);
+  std::optional<TransferRequest> parse_transfer(const Value& request) const {
+    const std::optional<TransferRequest> order = field_from<TransferRequest>(request);
     const bool is_good = request.string_or("type", "") == "transfer" && order &&
                          order->from < accounts && order->to < accounts && order->amount > 0;
     return is_good ? order : std::nullopt;

@@ -49,7 +49,7 @@ class ClusterNode : public Node {
     }
     if constexpr (requires { derived().after_input(); }) derived().after_input();
     log_.write_out(effects);
-    act_on(log_.hoped_for());
+    act_on(log_.take_unsynced());
     effects_ = nullptr;
   }
   std::unique_ptr<Node> clone() const final {

@@ -92,7 +92,7 @@ class DurableLog {
   }
   // If syncing is off, no write is ever confirmed, so this removes and returns the submitted
   // entries as if they were durable. Otherwise it returns nothing.
-  std::vector<Entry> hoped_for() {
+  std::vector<Entry> take_unsynced() {
     if (syncs_) return {};
     return std::exchange(written_, {});
   }

@@ -15,19 +15,19 @@
 
 namespace faultrig {
 
-struct HandedOn {
+struct ForwardedRequest {
   static constexpr std::string_view type = "handed_on";
   std::int64_t number = 0;
   Value body;
-  static constexpr auto fields =
-      std::tuple(field("body", &HandedOn::body), field("number", &HandedOn::number));
+  static constexpr auto fields = std::tuple(field("body", &ForwardedRequest::body),
+                                            field("number", &ForwardedRequest::number));
 };
-struct HandedBack {
+struct ForwardedReply {
   static constexpr std::string_view type = "handed_back";
   std::int64_t number = 0;
   Value body;  // the reply for the client
   static constexpr auto fields =
-      std::tuple(field("body", &HandedBack::body), field("number", &HandedBack::number));
+      std::tuple(field("body", &ForwardedReply::body), field("number", &ForwardedReply::number));
 };
 
 // The client requests that this node has forwarded and not yet answered.
@@ -49,7 +49,7 @@ class WaitingClients {
   }
   bool has(std::int64_t number) const { return clients_.contains(number); }
   // Removes and returns the requests that were added before `time`.
-  std::vector<Message> take_late(NodeTime time) {
+  std::vector<Message> take_expired(NodeTime time) {
     std::vector<Message> late;
     std::erase_if(clients_, [&](const auto& entry) {
       if (entry.second.second >= time) return false;

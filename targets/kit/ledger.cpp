@@ -27,11 +27,11 @@ Votes& votes_for(const Ballot& ballot, Tally& tally) {
   return at->second;
 }
 
-HandedOn Ledger::hand_on(const Message& request, NodeTime now) {
+ForwardedRequest Ledger::register_request(const Message& request, NodeTime now) {
   return {clients_.add(request, now), request.body};
 }
 
-void Ledger::offer(const HandedOn& request, NodeTime now) {
+void Ledger::add_pending(const ForwardedRequest& request, NodeTime now) {
   if (!executed_.contains(request.number)) pending_.try_emplace(request.number, request, now);
 }
 
@@ -44,20 +44,20 @@ Block Ledger::next_block(std::int64_t maker) const {
   return block;
 }
 
-std::vector<Message> Ledger::give_up(NodeTime now) {
+std::vector<Message> Ledger::expire_requests(NodeTime now) {
   const NodeTime late = now - timeout;
   std::erase_if(pending_, [&](const auto& entry) { return entry.second.second < late; });
-  return clients_.take_late(late);
+  return clients_.take_expired(late);
 }
 
 std::vector<std::pair<Message, Value::Map>> Ledger::append(const Votes& quorum) {
   chain_.push_back(quorum);
   last_hash_ = hash_of(quorum.ballot.block);
   std::vector<std::pair<Message, Value::Map>> answers;
-  for (const HandedOn& request : quorum.ballot.block->requests) {
+  for (const ForwardedRequest& request : quorum.ballot.block->requests) {
     pending_.erase(request.number);
     if (!executed_.insert(request.number).second) continue;
-    Value::Map result = carry_out(values_, request.body);
+    Value::Map result = execute_register_request(values_, request.body);
     if (auto client = clients_.take(request.number)) {
       answers.emplace_back(std::move(*client), std::move(result));
     }

@@ -24,7 +24,7 @@ namespace faultrig::ledger {
 inline constexpr std::int64_t max_per_count = 1'000'000'000;
 
 struct Block {
-  std::vector<HandedOn> requests;
+  std::vector<ForwardedRequest> requests;
   std::int64_t maker = 0;  // tells blocks with the same requests apart
   static constexpr auto fields =
       std::tuple(field("maker", &Block::maker), field("requests", &Block::requests));
@@ -49,7 +49,7 @@ struct Votes {
 
   std::int64_t weight() const;
 };
-using Behind = NumberMessage<"behind">;  // requests the decisions from this height on
+using CatchUpRequest = NumberMessage<"behind">;  // requests the decisions from this height on
 struct Decisions {
   static constexpr std::string_view type = "decisions";
   std::vector<Votes> quorums;  // for consecutive heights
@@ -68,13 +68,13 @@ class Ledger {
   std::int64_t last_hash() const { return last_hash_; }
 
   // Remembers the waiting client, and returns its request in the form to broadcast.
-  HandedOn hand_on(const Message& request, NodeTime now);
+  ForwardedRequest register_request(const Message& request, NodeTime now);
   // Adds the request to the pool for future blocks, unless it has been executed.
-  void offer(const HandedOn& request, NodeTime now);
+  void add_pending(const ForwardedRequest& request, NodeTime now);
   bool has_work() const { return !pending_.empty(); }
   Block next_block(std::int64_t maker) const;
   // Drops requests that have waited for two seconds, and returns those from this node's clients.
-  std::vector<Message> give_up(NodeTime now);
+  std::vector<Message> expire_requests(NodeTime now);
 
   // Appends and executes the decided block, which must not be nil. Returns the requests of this
   // node's clients with their replies.
@@ -85,7 +85,8 @@ class Ledger {
  private:
   std::vector<Votes> chain_;
   std::int64_t last_hash_ = 0;
-  std::map<std::int64_t, std::pair<HandedOn, NodeTime>> pending_;  // by number, with arrival time
+  std::map<std::int64_t, std::pair<ForwardedRequest, NodeTime>>
+      pending_;  // by number, with arrival time
   std::set<std::int64_t> executed_;
   RegisterMap values_;
   WaitingClients clients_;

@@ -57,7 +57,7 @@ void report(Findings& findings, std::string property, std::vector<std::string> c
 
 // A base for observers that check only node states and ignore clients. A subclass implements
 // after_step() and reports violations to findings_.
-class StepWatch : public ClusterObserver {
+class StepObserver : public ClusterObserver {
  public:
   void on_request(const Message&) override {}
   void on_reply(const Message&) override {}

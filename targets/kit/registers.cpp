@@ -6,7 +6,7 @@
 
 namespace faultrig {
 
-RegisterProblem problem_of_register_request(const Value& request) {
+RegisterProblem validate_register_request(const Value& request) {
   const std::string type = request.string_or("type", "");
   const auto has = [&](const char* name) { return request.find(name) != nullptr; };
   if (type == "read" && has("key")) return {};
@@ -17,8 +17,8 @@ RegisterProblem problem_of_register_request(const Value& request) {
           "only read (key), write (key, value) and cas (key, from, to)"};
 }
 
-Value::Map carry_out(RegisterMap& registers, const Value& request) {
-  if (RegisterProblem problem = problem_of_register_request(request); !problem.text.empty()) {
+Value::Map execute_register_request(RegisterMap& registers, const Value& request) {
+  if (RegisterProblem problem = validate_register_request(request); !problem.text.empty()) {
     return error_body(problem.code, std::move(problem.text));
   }
   const std::string type = request.string_or("type", "");

@@ -16,9 +16,9 @@ struct RegisterProblem {
   std::string text = {};  // empty if the request is valid
 };
 // Checks that the request is read {key}, write {key, value} or cas {key, from, to}.
-RegisterProblem problem_of_register_request(const Value& request);
+RegisterProblem validate_register_request(const Value& request);
 
 // Executes the request and returns the body of the reply. An invalid request changes nothing.
-Value::Map carry_out(RegisterMap& registers, const Value& request);
+Value::Map execute_register_request(RegisterMap& registers, const Value& request);
 
 }  // namespace faultrig

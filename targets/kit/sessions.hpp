@@ -68,7 +68,7 @@ class Sessions {
   Value reply_once(const std::string& client, std::int64_t id, std::uint64_t fingerprint,
                    const Execute& execute) {
     const std::size_t known = clients_.size();
-    Named& session = session_of(client);
+    NamedClient& session = session_of(client);
     const bool is_new = clients_.size() > known;
     std::optional<Value> reply = is_new ? std::nullopt : reply_in(session, id, fingerprint);
     if (!reply) remember(session, {id, fingerprint, 0, reply.emplace(execute())});
@@ -166,7 +166,7 @@ class Sessions {
     std::deque<Reply> replies;  // by id
   };
   // Identifies a reply in the eviction queue.
-  struct Place {
+  struct EvictionEntry {
     std::uint64_t order = 0;
     std::string client;
     std::int64_t id = 0;
@@ -174,21 +174,21 @@ class Sessions {
 
   // Returns the lower bound of `id` in a client's replies. The common case is a new highest id.
   template <typename Replies>
-  static std::ranges::iterator_t<Replies> place_among(Replies& replies, std::int64_t id) {
+  static std::ranges::iterator_t<Replies> reply_lower_bound(Replies& replies, std::int64_t id) {
     if (replies.empty() || replies.back().id < id) return replies.end();
     return std::ranges::lower_bound(replies, id, {}, &Reply::id);
   }
-  using Named = std::pair<const std::string, Client>;
-  Named& session_of(const std::string& name) {
+  using NamedClient = std::pair<const std::string, Client>;
+  NamedClient& session_of(const std::string& name) {
     const auto [at, is_first] = clients_.try_emplace(name);
     if (is_first) at->second.name_hash = stable_hash(std::string_view(name));
     return *at;
   }
-  std::optional<Value> reply_in(const Named& session, std::int64_t id,
+  std::optional<Value> reply_in(const NamedClient& session, std::int64_t id,
                                 std::uint64_t fingerprint) const {
     const auto& [name, client] = session;
     if (!limits_.answers_repeats) return std::nullopt;
-    const auto reply = place_among(client.replies, id);
+    const auto reply = reply_lower_bound(client.replies, id);
     if (reply != client.replies.end() && reply->id == id) {
       return reply->fingerprint == fingerprint ? std::optional(reply->body) : std::nullopt;
     }
@@ -200,16 +200,16 @@ class Sessions {
                     id, name)));
   }
   // Stores the reply as the newest one, and evicts whatever exceeds the limits.
-  void remember(Named& session, Reply reply) {
+  void remember(NamedClient& session, Reply reply) {
     reply.order = next_order_++;
     put(session, std::move(reply));
     if (order_.size() > 2 * replies_ + 16) {
-      std::erase_if(order_, [&](const Place& place) { return is_outdated(place); });
+      std::erase_if(order_, [&](const EvictionEntry& place) { return is_outdated(place); });
     }
     while (replies_ > limits_.max_replies) forget_oldest_reply();
     while (clients_.size() > limits_.max_clients) forget_oldest_client();
   }
-  void put(Named& session, Reply reply) {
+  void put(NamedClient& session, Reply reply) {
     auto& [name, client] = session;
     const std::uint64_t who = combine(client.name_hash, static_cast<std::uint64_t>(reply.id));
     // Most replies are the same as the one before.
@@ -221,7 +221,7 @@ class Sessions {
     digest_ += reply.digest;
     if (is_order_kept_) order_.push_back({reply.order, name, reply.id});
     set_bounds(client, client.floor, reply.order);
-    const auto place = place_among(client.replies, reply.id);
+    const auto place = reply_lower_bound(client.replies, reply.id);
     if (place != client.replies.end() && place->id == reply.id) {
       digest_ -= place->digest;
       *place = std::move(reply);
@@ -243,25 +243,25 @@ class Sessions {
     digest_ += client.digest;
   }
   // Returns whether the reply has been evicted or replaced since it was queued.
-  bool is_outdated(const Place& place) const {
+  bool is_outdated(const EvictionEntry& place) const {
     const auto client = clients_.find(place.client);
     if (client == clients_.end()) return true;
-    const auto reply = place_among(client->second.replies, place.id);
+    const auto reply = reply_lower_bound(client->second.replies, place.id);
     return reply == client->second.replies.end() || reply->order != place.order;
   }
-  void keep_order() {
+  void build_eviction_queue() {
     for (const auto& [name, client] : clients_) {
       for (const Reply& reply : client.replies) order_.push_back({reply.order, name, reply.id});
     }
-    std::ranges::sort(order_, {}, &Place::order);
+    std::ranges::sort(order_, {}, &EvictionEntry::order);
     is_order_kept_ = true;
   }
   void forget_oldest_reply() {
-    if (!is_order_kept_) keep_order();
+    if (!is_order_kept_) build_eviction_queue();
     while (is_outdated(order_.front())) order_.pop_front();
-    const Place& oldest = order_.front();
+    const EvictionEntry& oldest = order_.front();
     Client& client = clients_.at(oldest.client);
-    const auto reply = place_among(client.replies, oldest.id);
+    const auto reply = reply_lower_bound(client.replies, oldest.id);
     digest_ -= reply->digest;
     client.replies.erase(reply);
     --replies_;
@@ -281,7 +281,7 @@ class Sessions {
   std::unordered_map<std::string, Client, NameHash, SameName> clients_;
   // The eviction queue, oldest first. It has every cached reply and some outdated entries. It can
   // be rebuilt from the replies, so snapshots omit it, and it stays empty until the first eviction.
-  std::deque<Place> order_;
+  std::deque<EvictionEntry> order_;
   bool is_order_kept_ = false;
   std::size_t replies_ = 0;
   std::uint64_t next_order_ = 1;

@@ -15,10 +15,10 @@
 
 namespace faultrig {
 
-struct AskTime {
+struct TimeRequest {
   static constexpr std::string_view type = "ask_time";
   std::int64_t asked = 0;  // when it was sent, by the sender's clock
-  static constexpr auto fields = std::tuple(field("asked", &AskTime::asked));
+  static constexpr auto fields = std::tuple(field("asked", &TimeRequest::asked));
 };
 struct TimeAnswer {
   static constexpr std::string_view type = "time";
@@ -37,7 +37,7 @@ class TrueTime {
 
   // Adopts the master's `time` if that narrows the interval. `asked` and `answered` are the local
   // times at which the request left and the reply arrived.
-  void learn(std::int64_t asked, std::int64_t answered, std::int64_t time) {
+  void synchronize(std::int64_t asked, std::int64_t answered, std::int64_t time) {
     if (!known_ || now(answered).latest - now(answered).earliest > ratio_ * (answered - asked)) {
       known_ = {asked, answered, time};
     }

@@ -5,7 +5,7 @@
 //   void apply(const Promised& record);   // one for each struct of Record: changes the state
 //
 //   replay(start);                        // in on_start: applies what the disk has
-//   keep(Promised{ballot});               // applies it now, and logs it
+//   log_and_apply(Promised{ballot});               // applies it now, and logs it
 //   post(from, Promise{ballot});          // sent once all records so far are durable
 //
 // Messages, answers and trace lines leave in the order in which they were given. A message to the
@@ -37,7 +37,7 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
   }
   // Logs the record and applies it at once. If `is_written` is false (a planted bug), it is only
   // applied.
-  void keep(const Record& record, bool is_written = true) {
+  void log_and_apply(const Record& record, bool is_written = true) {
     if (is_written) {
       this->add(record);
       ++kept_;
@@ -55,11 +55,11 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
     outbox_.emplace_back(kept_, ToClient{client, std::move(body)});
   }
   // Replies with an error.
-  void decline(const Message& client, ErrorCode code, std::string why) {
+  void reply_error(const Message& client, ErrorCode code, std::string why) {
     reply(client, error_body(code, std::move(why)));
   }
   // Emits a trace event once all records so far are durable, so that rules can rely on it.
-  void announce(std::string event, Value::Map fields) {
+  void trace_when_durable(std::string event, Value::Map fields) {
     outbox_.emplace_back(kept_, ToTrace{std::move(event), std::move(fields)});
   }
 
@@ -81,7 +81,7 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
     std::string event;
     Value::Map fields;
   };
-  using Word = std::variant<ToPeer, ToClient, ToTrace>;
+  using Output = std::variant<ToPeer, ToClient, ToTrace>;
 
   void take(const Record& record) {
     std::visit([this](const auto& content) { static_cast<Derived&>(*this).apply(content); },
@@ -90,7 +90,7 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
   void on_safe(const Record&, bool) { ++safe_; }
   void after_input() {
     while (!outbox_.empty() && outbox_.front().first <= safe_) {
-      Word word = std::move(outbox_.front().second);
+      Output word = std::move(outbox_.front().second);
       outbox_.pop_front();
       if (auto* letter = std::get_if<ToPeer>(&word)) {
         if (letter->to == everybody) this->send_to_all(letter->message);
@@ -104,8 +104,8 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
     }
   }
 
-  std::int64_t kept_ = 0, safe_ = 0;                  // records logged and synced since the start
-  std::deque<std::pair<std::int64_t, Word>> outbox_;  // with the value of safe_ that each needs
+  std::int64_t kept_ = 0, safe_ = 0;                    // records logged and synced since the start
+  std::deque<std::pair<std::int64_t, Output>> outbox_;  // with the value of safe_ that each needs
 };
 
 }  // namespace faultrig

@@ -259,7 +259,7 @@ void MemberNode::hear_of_itself(const News& said) {
 
 namespace {
 
-class ProbeWatch final : public StepWatch {
+class ProbeWatch final : public StepObserver {
  public:
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
     const auto* node = static_cast<const MemberNode*>(nodes[stepped]);

@@ -28,15 +28,15 @@ inline Value with_appended(const Value& held, const Value::List& elements) {
   return Value(std::move(list));
 }
 // Returns the value of a key that held `held` before the write.
-inline Value after(const Value& held, const Write& write) {
+inline Value value_after_write(const Value& held, const Write& write) {
   return write.is_append ? with_appended(held, {write.value}) : write.value;
 }
 
 class CommitLog {
  public:
   void add(Write write) {
-    places_[write.key].push_back(writes_.size());
-    if (write.is_last) whole_ = write.at;
+    indexes_[write.key].push_back(writes_.size());
+    if (write.is_last) last_complete_ = write.at;
     writes_.push_back(std::move(write));
   }
   const std::vector<Write>& writes() const { return writes_; }
@@ -44,12 +44,12 @@ class CommitLog {
   // Returns the last commit with at least one write in the log.
   Timestamp last() const { return writes_.empty() ? 0 : writes_.back().at; }
   // Returns the last commit with all its writes in the log.
-  Timestamp whole() const { return whole_; }
+  Timestamp last_complete() const { return last_complete_; }
 
   // Returns the key's value as of commit `at`, or nil if it had not been written.
   Value read(const Value& key, Timestamp at) const {
-    const auto places = places_.find(key);
-    if (places == places_.end()) return {};
+    const auto places = indexes_.find(key);
+    if (places == indexes_.end()) return {};
     Value held;
     Value::List appended;
     for (const std::size_t place : places->second) {
@@ -65,7 +65,7 @@ class CommitLog {
     return appended.empty() ? held : with_appended(held, appended);
   }
   // Returns the last commit before `end` that wrote the key, or 0.
-  Timestamp changed(const Value& key, Timestamp end) const {
+  Timestamp last_write_before(const Value& key, Timestamp end) const {
     return last_that(key, [&](const Write& write) { return write.at < end; });
   }
   // Returns the last commit that wrote this value to the key, or 0.
@@ -76,8 +76,8 @@ class CommitLog {
  private:
   template <typename Condition>
   Timestamp last_that(const Value& key, Condition holds) const {
-    const auto places = places_.find(key);
-    if (places == places_.end()) return 0;
+    const auto places = indexes_.find(key);
+    if (places == indexes_.end()) return 0;
     for (auto place = places->second.rbegin(); place != places->second.rend(); ++place) {
       if (holds(writes_[*place])) return writes_[*place].at;
     }
@@ -85,8 +85,8 @@ class CommitLog {
   }
 
   std::vector<Write> writes_;
-  std::map<Value, std::vector<std::size_t>> places_;  // indexes into `writes_`, by key
-  Timestamp whole_ = 0;
+  std::map<Value, std::vector<std::size_t>> indexes_;  // indexes into `writes_`, by key
+  Timestamp last_complete_ = 0;
 };
 
 inline constexpr const char* log_file = "commits.log";
@@ -97,7 +97,7 @@ inline void append_record_of(std::string& out, const Write& write) {
 struct Recovered {
   CommitLog log;
   std::optional<TornTail> torn;
-  std::vector<Write> half;  // the writes of a final commit that is only partly on disk
+  std::vector<Write> partial_commit;  // the writes of a final commit that is only partly on disk
 };
 // Rebuilds the log from the longest valid prefix of any bytes.
 inline Recovered recover(std::string_view bytes) {
@@ -106,10 +106,10 @@ inline Recovered recover(std::string_view bytes) {
     ByteReader in(payload);
     std::optional<Write> write = RecordForm<Write>::read(in);
     if (!in.is_done() || !write) return "a record that is no write";
-    if (write->at != result.log.whole() + 1) return "a commit that is not the next one";
-    result.half.push_back(*std::move(write));
-    if (!result.half.back().is_last) return "";
-    for (Write& each : std::exchange(result.half, {})) result.log.add(std::move(each));
+    if (write->at != result.log.last_complete() + 1) return "a commit that is not the next one";
+    result.partial_commit.push_back(*std::move(write));
+    if (!result.partial_commit.back().is_last) return "";
+    for (Write& each : std::exchange(result.partial_commit, {})) result.log.add(std::move(each));
     return "";
   });
   return result;

@@ -55,17 +55,17 @@ class Invariants final : public ClusterObserver {
     const auto body = field_from<TransactionBody>(reply.body);
     if (!body) return check_refused(one, reply);
     one.accesses = body->txn;
-    one.words = "a transaction of " + reply.dest;
+    one.description = "a transaction of " + reply.dest;
     one.snapshot = reply.body.integer_or("snapshot", 0);
     if (one.snapshot < one.acknowledged) {
       findings_.report("stale-snapshot",
                        fmt::format("{} reads the snapshot of commit {}, and commit {} was "
                                    "acknowledged before",
-                                   one.words, one.snapshot, one.acknowledged));
+                                   one.description, one.snapshot, one.acknowledged));
     }
     check_reads(one);
     if (!one.writes.empty()) check_commit(one);
-    if (!one.early.empty()) check_cycles(one);
+    if (!one.dirty_reads.empty()) check_cycles(one);
   }
 
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
@@ -75,12 +75,12 @@ class Invariants final : public ClusterObserver {
   struct Transaction {
     std::vector<Access> accesses;
     Timestamp acknowledged;  // the last commit acknowledged before the request
-    std::string words = {};
+    std::string description = {};
     Timestamp snapshot = 0;
     std::set<Value> reads = {};    // keys that it read before writing them
     std::set<Value> written = {};  // keys
     Items writes = {};
-    Items early = {};  // values read that were not committed at the snapshot
+    Items dirty_reads = {};  // values read that were not committed at the snapshot
   };
 
   void check_restart(const CommitLog& found) {
@@ -104,8 +104,8 @@ class Invariants final : public ClusterObserver {
     if (!is_definite(reply.body.integer_or("code", 0))) return;
     for (const Access& access : refused.accesses) {
       if (access.is_read()) continue;
-      const bool was_seen = std::ranges::any_of(early_readers_, [&](const Transaction& reader) {
-        return reader.early.contains({access.key, access.value});
+      const bool was_seen = std::ranges::any_of(dirty_readers_, [&](const Transaction& reader) {
+        return reader.dirty_reads.contains({access.key, access.value});
       });
       if (!was_seen && log_.writer_of(access.key, access.value) == 0) continue;
       findings_.report("aborted-read",
@@ -128,11 +128,11 @@ class Invariants final : public ClusterObserver {
       const Value& newest = is_filled_list ? value.as_list().back() : value;
       const Timestamp writer = log_.writer_of(key, newest);
       if (!newest.is_nil() && (writer == 0 || writer > answered.snapshot)) {
-        answered.early.emplace(key, newest);
+        answered.dirty_reads.emplace(key, newest);
       } else {
         findings_.report("read-skew",
                          fmt::format("{} reads an older version of key {} than its snapshot has",
-                                     answered.words, key.to_string()));
+                                     answered.description, key.to_string()));
       }
     }
   }
@@ -141,14 +141,15 @@ class Invariants final : public ClusterObserver {
     const auto& [first_key, first_value] = *answered.writes.begin();
     const Timestamp at = log_.writer_of(first_key, first_value);
     if (at == 0) {
-      return findings_.report("durable-promise", answered.words + " is done, and not in the log");
+      return findings_.report("durable-promise",
+                              answered.description + " is done, and not in the log");
     }
     const auto check = [&](const Value& key, const char* property, const char* what) {
-      const Timestamp other = log_.changed(key, at);
+      const Timestamp other = log_.last_write_before(key, at);
       if (other <= answered.snapshot) return;
       findings_.report(property, fmt::format("{} read the snapshot of commit {}, became commit {} "
                                              "and {} key {}, which commit {} had changed",
-                                             answered.words, answered.snapshot, at, what,
+                                             answered.description, answered.snapshot, at, what,
                                              key.to_string(), other));
     };
     for (const Value& key : answered.written) check(key, "lost-update", "wrote");
@@ -160,15 +161,15 @@ class Invariants final : public ClusterObserver {
 
   void check_cycles(const Transaction& answered) {
     const auto has_read_from = [](const Transaction& reader, const Transaction& writer) {
-      return std::ranges::any_of(reader.early,
+      return std::ranges::any_of(reader.dirty_reads,
                                  [&](const auto& item) { return writer.writes.contains(item); });
     };
-    for (const Transaction& other : early_readers_) {
+    for (const Transaction& other : dirty_readers_) {
       if (!has_read_from(other, answered) || !has_read_from(answered, other)) continue;
-      findings_.report("G1c", fmt::format("{} and {} read what the other one wrote", answered.words,
-                                          other.words));
+      findings_.report("G1c", fmt::format("{} and {} read what the other one wrote",
+                                          answered.description, other.description));
     }
-    early_readers_.push_back(answered);
+    dirty_readers_.push_back(answered);
   }
 
   bool is_serializable_ = true;  // else snapshot isolation
@@ -176,7 +177,7 @@ class Invariants final : public ClusterObserver {
   CommitLog log_;  // a copy of the first node's log
   Timestamp acknowledged_ = 0;
   std::map<std::pair<std::string, std::int64_t>, Transaction> asked_;  // by client and msg_id
-  std::vector<Transaction> early_readers_;
+  std::vector<Transaction> dirty_readers_;
 };
 
 }  // namespace faultrig::mvcc_kv

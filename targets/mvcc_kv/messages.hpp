@@ -38,14 +38,14 @@ template <Kind kind>
 struct MessageOf {
   static constexpr std::string_view type = kind_names[static_cast<std::size_t>(kind)];
   std::string tx = {};             // the transaction's id; not in ask and feed
-  std::int64_t life = 0;           // the primary's incarnation; a restart forgets open transactions
+  std::int64_t incarnation = 0;    // the primary's incarnation; a restart forgets open transactions
   Timestamp at = 0;                // begun: the snapshot; feed: the last durable commit
-  std::size_t place = 0;           // ask, feed: an index into the log
+  std::size_t log_index = 0;       // ask, feed: an index into the log
   std::vector<Value> keys = {};    // begin: the write set; commit: keys that were only read
   std::vector<Write> writes = {};  // commit, feed
   static constexpr auto fields =
       std::tuple(field("at", &MessageOf::at), field("keys", &MessageOf::keys),
-                 field("life", &MessageOf::life), field("place", &MessageOf::place),
+                 field("life", &MessageOf::incarnation), field("place", &MessageOf::log_index),
                  field("tx", &MessageOf::tx), field("writes", &MessageOf::writes));
 };
 using Begin = MessageOf<Kind::begin>;
@@ -53,18 +53,18 @@ using Begun = MessageOf<Kind::begun>;
 using Refused = MessageOf<Kind::refused>;
 using Commit = MessageOf<Kind::commit>;
 using Committed = MessageOf<Kind::committed>;
-using Ask = MessageOf<Kind::ask>;
-using Feed = MessageOf<Kind::feed>;
-using PeerMessage = std::variant<Begin, Begun, Refused, Commit, Committed, Ask, Feed>;
+using FetchLog = MessageOf<Kind::ask>;
+using LogBatch = MessageOf<Kind::feed>;
+using PeerMessage = std::variant<Begin, Begun, Refused, Commit, Committed, FetchLog, LogBatch>;
 
 // One access of a client's transaction: ["r", key, null], ["w", key, value] or ["append", key,
 // element].
 struct Access {
-  std::string word;
+  std::string op;
   Value key;
   Value value;
-  bool is_read() const { return word == "r"; }
-  Write write() const { return {.is_append = word == "append", .key = key, .value = value}; }
+  bool is_read() const { return op == "r"; }
+  Write write() const { return {.is_append = op == "append", .key = key, .value = value}; }
 };
 
 struct TransactionBody {  // the body of a request, or of its reply with the reads filled in
@@ -96,7 +96,7 @@ struct FieldForm<mvcc_kv::Write> {
 template <>
 struct FieldForm<mvcc_kv::Access> {
   static Value to(const mvcc_kv::Access& access) {
-    return Value::list({access.word, access.key, access.value});
+    return Value::list({access.op, access.key, access.value});
   }
   static std::optional<mvcc_kv::Access> from(const Value& value, std::int64_t, std::int64_t) {
     if (!value.is_list() || value.as_list().size() != 3) return std::nullopt;

@@ -15,29 +15,29 @@ namespace faultrig::mvcc_kv {
 
 std::string MvccNode::describe() const {
   return fmt::format("{} commits={} transactions={}", place() == first ? "store" : "copy",
-                     log_.whole(), transactions_.size());
+                     log_.last_complete(), transactions_.size());
 }
 
-Timestamp MvccNode::shown() const {
+Timestamp MvccNode::last_visible() const {
   if (place() == first) return safe_ == 0 ? 0 : log_.writes()[safe_ - 1].at;
-  return bugs_.has(Bug::mvcc_read_skew) ? log_.last() : log_.whole();
+  return bugs_.has(Bug::mvcc_read_skew) ? log_.last() : log_.last_complete();
 }
 
 void MvccNode::on_start(const Start& start) {
   // The moment must take part: a node is started again with the same seed.
   Random lives = start.random.fork("lives").fork(static_cast<std::uint64_t>(now().count()));
-  life_ = static_cast<std::int64_t>(lives.below(std::uint64_t{1} << 52));
+  incarnation_ = static_cast<std::int64_t>(lives.below(std::uint64_t{1} << 52));
   if (place() == first) recover_log(start.disk);
   set_timer(tick_timer, config_.tick_ms);
 }
 
 void MvccNode::on_timer(TimerId) {
-  give_up_late_ones();
+  expire_transactions();
   expire_locks();
   // A feed may be lost, and a copy that has just started knows nothing.
   const bool is_behind = std::ranges::any_of(
       transactions_, [&](const auto& each) { return each.second.begun && !each.second.is_sent; });
-  if (is_behind) ask_for_more();
+  if (is_behind) fetch_log();
   set_timer(tick_timer, config_.tick_ms);
 }
 
@@ -51,14 +51,14 @@ void MvccNode::tell(Place to, PeerMessage message) {
   }
 }
 
-void MvccNode::handle(Place, const Feed& message) {
+void MvccNode::handle(Place, const LogBatch& message) {
   if (place() == first) return;
-  const std::size_t end = message.place + message.writes.size();
+  const std::size_t end = message.log_index + message.writes.size();
   const bool is_news = end > log_.size();
-  for (std::size_t place = log_.size(); message.place <= place && place < end; ++place) {
-    log_.add(message.writes[place - message.place]);
+  for (std::size_t place = log_.size(); message.log_index <= place && place < end; ++place) {
+    log_.add(message.writes[place - message.log_index]);
   }
-  if (is_news && log_.whole() < message.at) ask_for_more();
+  if (is_news && log_.last_complete() < message.at) fetch_log();
   for (auto at = transactions_.begin(); at != transactions_.end();) read_snapshot(at++);
 }
 
@@ -72,13 +72,13 @@ void MvccNode::on_request(const Message& request) {
                   "`txn` is a list of [\"r\", key, null], [\"w\", key, value] and [\"append\", "
                   "key, element]");
   }
-  Begin begin{.tx = fmt::format("{}.{:x}.{}", name(), life_, ++transactions_taken_)};
+  Begin begin{.tx = fmt::format("{}.{:x}.{}", name(), incarnation_, ++transactions_taken_)};
   for (const Access& access : body->txn) {
     if (!access.is_read()) begin.keys.push_back(access.key);
   }
   transactions_[begin.tx] = {.request = request, .accesses = body->txn, .since = now()};
   if (bugs_.has(Bug::mvcc_stale_snapshot) && begin.keys.empty()) {
-    return handle(first, Begun{.tx = begin.tx, .at = shown()});
+    return handle(first, Begun{.tx = begin.tx, .at = last_visible()});
   }
   tell(first, std::move(begin));
 }
@@ -93,8 +93,8 @@ void MvccNode::handle(Place, const Begun& message) {
 void MvccNode::read_snapshot(Transactions::iterator at) {
   auto& [tx, transaction] = *at;
   const auto& begun = transaction.begun;
-  if (!begun || transaction.is_sent || shown() < begun->at) return;
-  Commit message{.tx = tx, .life = begun->life};
+  if (!begun || transaction.is_sent || last_visible() < begun->at) return;
+  Commit message{.tx = tx, .incarnation = begun->incarnation};
   std::map<Value, Value> seen;  // with what it has written itself
   for (Access& access : transaction.accesses) {
     const auto [held, is_first_access] = seen.try_emplace(access.key);
@@ -103,10 +103,10 @@ void MvccNode::read_snapshot(Transactions::iterator at) {
       access.value = held->second;
     } else {
       message.writes.push_back(access.write());
-      held->second = after(held->second, message.writes.back());
+      held->second = value_after_write(held->second, message.writes.back());
     }
   }
-  if (message.writes.empty()) return on_decision(tx, begun->life, true);
+  if (message.writes.empty()) return on_decision(tx, begun->incarnation, true);
   message.writes.back().is_last = true;
   for (const Write& write : message.writes) seen.erase(write.key);  // it holds their locks
   for (const auto& [key, held] : seen) message.keys.push_back(key);
@@ -123,7 +123,7 @@ Value MvccNode::read(const Value& key, const Transactions::value_type& reader) c
     Value released = log_.read(key, other.begun->at);  // it holds the lock since then
     for (const Access& access : other.accesses) {
       if (access.is_read() || access.key != key) continue;
-      released = after(released, access.write());
+      released = value_after_write(released, access.write());
       const Timestamp at = log_.writer_of(key, access.value);
       if (at == 0 || at > snapshot) held = released;
     }
@@ -137,7 +137,7 @@ void MvccNode::on_decision(const std::string& tx, std::int64_t life, bool commit
   const auto& [request, accesses, since, begun, is_sent] = at->second;
   // A begin that came twice may have gone to two lives of the first node. Only the one that has the
   // writes decides.
-  if (begun ? begun->life != life : commits) return;
+  if (begun ? begun->incarnation != life : commits) return;
   if (commits) {
     answer(request, {{"type", "txn_ok"}, {"txn", field_value(accesses)}, {"snapshot", begun->at}});
   } else {
@@ -146,7 +146,7 @@ void MvccNode::on_decision(const std::string& tx, std::int64_t life, bool commit
   transactions_.erase(at);
 }
 
-void MvccNode::give_up_late_ones() {
+void MvccNode::expire_transactions() {
   std::erase_if(transactions_, [&](const auto& each) {
     const auto& [request, accesses, since, begun, is_sent] = each.second;
     if (now() - since < std::chrono::milliseconds(config_.request_ms)) return false;
@@ -163,13 +163,13 @@ void MvccNode::recover_log(const DiskImage& disk) {
   const auto file = disk.find(log_file);
   Recovered found = mvcc_kv::recover(file == disk.end() ? std::string_view() : file->second);
   log_ = std::move(found.log);
-  if (bugs_.has(Bug::mvcc_half_commit) && !found.half.empty()) {
-    found.half.back().is_last = true;
-    for (const Write& write : found.half) log_.add(write);
+  if (bugs_.has(Bug::mvcc_half_commit) && !found.partial_commit.empty()) {
+    found.partial_commit.back().is_last = true;
+    for (const Write& write : found.partial_commit) log_.add(write);
   }
   written_ = safe_ = log_.size();
-  trace("mvcc.recover", {{"at", log_.whole()}, {"dropped", found.half.size()}});
-  if (!found.torn && found.half.empty()) return;
+  trace("mvcc.recover", {{"at", log_.last_complete()}, {"dropped", found.partial_commit.size()}});
+  if (!found.torn && found.partial_commit.empty()) return;
   // Records appended behind the torn end could never be read again. So the file is written anew,
   // in place of a first write that would only append, and what is committed meanwhile waits for it.
   Effects appending;
@@ -186,7 +186,7 @@ void MvccNode::recover_log(const DiskImage& disk) {
 void MvccNode::handle(Place from, const Begin& message) {
   if (place() != first) return;
   if (!message.keys.empty()) {
-    const auto [at, is_new] = begun_.try_emplace(message.tx, Holder{now(), shown()});
+    const auto [at, is_new] = begun_.try_emplace(message.tx, LockHolder{now(), last_visible()});
     if (!is_new) return;
     const bool is_in_the_way =
         std::ranges::any_of(message.keys, [&](const Value& key) { return locks_.contains(key); });
@@ -196,17 +196,17 @@ void MvccNode::handle(Place from, const Begin& message) {
     }
     for (const Value& key : message.keys) locks_[key] = message.tx;
   }
-  tell(from, Begun{.tx = message.tx, .life = life_, .at = shown()});
+  tell(from, Begun{.tx = message.tx, .incarnation = incarnation_, .at = last_visible()});
 }
 
 void MvccNode::handle(Place from, const Commit& message) {
   const auto at = begun_.find(message.tx);
-  if (message.life != life_ || message.writes.empty() || at == begun_.end()) return;
-  Holder& holder = at->second;
+  if (message.incarnation != incarnation_ || message.writes.empty() || at == begun_.end()) return;
+  LockHolder& holder = at->second;
   if (std::exchange(holder.is_decided, true)) return;
   const bool is_expired = holder.is_expired && !bugs_.has(Bug::mvcc_expired_lock);
   const bool has_changed = std::ranges::any_of(message.keys, [&](const Value& key) {
-    return log_.changed(key, log_.last() + 1) > holder.snapshot;
+    return log_.last_write_before(key, log_.last() + 1) > holder.snapshot;
   });
   const bool is_refused =
       is_expired || (has_changed && config_.is_serializable && !bugs_.has(Bug::mvcc_write_skew));
@@ -225,7 +225,7 @@ void MvccNode::handle(Place from, const Commit& message) {
 
 void MvccNode::refuse_commit(Place node, const std::string& tx) {
   trace("mvcc.decide", {{"tx", tx}, {"commits", false}});
-  tell(node, Refused{.tx = tx, .life = life_});
+  tell(node, Refused{.tx = tx, .incarnation = incarnation_});
 }
 
 void MvccNode::unlock(const std::string& tx) {
@@ -234,7 +234,7 @@ void MvccNode::unlock(const std::string& tx) {
 
 void MvccNode::expire_locks() {
   std::erase_if(locks_, [&](const auto& lock) {
-    Holder& holder = begun_.at(lock.second);
+    LockHolder& holder = begun_.at(lock.second);
     const bool is_late = now() - holder.since >= std::chrono::milliseconds(config_.lock_ms);
     holder.is_expired = is_late && !holder.is_decided;
     return holder.is_expired;
@@ -256,22 +256,22 @@ void MvccNode::on_safe(const Write&, const std::optional<std::vector<Waiter>>& w
   const std::size_t safe_before = std::exchange(safe_, written_);
   write_out();
   if (safe_ == safe_before) return;
-  trace("mvcc.safe", {{"at", shown()}});
-  for (Place node = first + 1; node < cluster_size(); ++node) feed(node, safe_before);
+  trace("mvcc.safe", {{"at", last_visible()}});
+  for (Place node = first + 1; node < cluster_size(); ++node) send_log(node, safe_before);
   for (const auto& [tx, node] : *waiters) {
     unlock(tx);
     trace("mvcc.decide", {{"tx", tx}, {"commits", true}});
-    if (node != place()) tell(node, Committed{.tx = tx, .life = life_});
+    if (node != place()) tell(node, Committed{.tx = tx, .incarnation = incarnation_});
   }
   // Clients of this node come last.
   for (const auto& [tx, node] : *waiters) {
-    if (node == place()) on_decision(tx, life_, true);
+    if (node == place()) on_decision(tx, incarnation_, true);
   }
 }
 
-void MvccNode::feed(Place node, std::size_t from) {
+void MvccNode::send_log(Place node, std::size_t from) {
   if (place() != first) return;
-  Feed message{.at = shown(), .place = from};
+  LogBatch message{.at = last_visible(), .log_index = from};
   const std::size_t most = from + static_cast<std::size_t>(config_.batch_writes);
   for (; from < std::min(safe_, most); ++from) message.writes.push_back(log_.writes()[from]);
   tell(node, std::move(message));

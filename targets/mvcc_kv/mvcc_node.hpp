@@ -64,7 +64,7 @@ class MvccNode final
   using Transactions = std::map<std::string, Transaction>;
   // The primary's record of a transaction that asked for locks. It is never erased, so a duplicate
   // message cannot decide it twice.
-  struct Holder {
+  struct LockHolder {
     NodeTime since{};
     Timestamp snapshot = 0;
     bool is_expired = false;
@@ -72,43 +72,47 @@ class MvccNode final
   };
 
   // Returns the last commit that transactions on this node may see.
-  Timestamp shown() const;
+  Timestamp last_visible() const;
   void on_start(const Start& start);
   void on_timer(TimerId timer);
   void tell(Place to, PeerMessage message);
-  void ask_for_more() { tell(first, Ask{.place = log_.size()}); }
-  void handle(Place from, const Feed& message);
+  void fetch_log() { tell(first, FetchLog{.log_index = log_.size()}); }
+  void handle(Place from, const LogBatch& message);
   void on_request(const Message& request);
   void handle(Place from, const Begun& message);
-  void handle(Place, const Refused& message) { on_decision(message.tx, message.life, false); }
-  void handle(Place, const Committed& message) { on_decision(message.tx, message.life, true); }
+  void handle(Place, const Refused& message) {
+    on_decision(message.tx, message.incarnation, false);
+  }
+  void handle(Place, const Committed& message) {
+    on_decision(message.tx, message.incarnation, true);
+  }
   void on_decision(const std::string& tx, std::int64_t life, bool commits);
   void read_snapshot(Transactions::iterator at);
   Value read(const Value& key, const Transactions::value_type& reader) const;
-  void give_up_late_ones();
+  void expire_transactions();
 
   // The primary's side.
   void recover_log(const DiskImage& disk);
   void handle(Place from, const Begin& message);
   void handle(Place from, const Commit& message);
-  void handle(Place from, const Ask& message) { feed(from, message.place); }
+  void handle(Place from, const FetchLog& message) { send_log(from, message.log_index); }
   void refuse_commit(Place node, const std::string& tx);
   void unlock(const std::string& tx);
   void expire_locks();
   void write_out();
   void on_safe(const Write& write, const std::optional<std::vector<Waiter>>& waiters);
   // Sends `node` a batch of durable writes, starting at log index `from`.
-  void feed(Place node, std::size_t from);
+  void send_log(Place node, std::size_t from);
 
   MvccConfig config_;
   BugSet bugs_;
-  std::int64_t life_ = 0;
+  std::int64_t incarnation_ = 0;
   CommitLog log_;  // in memory; ClusterNode::log_ persists it
 
   Transactions transactions_;
   std::uint64_t transactions_taken_ = 0;
 
-  std::map<std::string, Holder> begun_;
+  std::map<std::string, LockHolder> begun_;
   std::map<Value, std::string> locks_;  // each locked key's holder
   std::vector<Waiter> waiters_;         // commits not yet submitted to the disk
   std::size_t written_ = 0, safe_ = 0;  // how many writes were submitted, and are durable

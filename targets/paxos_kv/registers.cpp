@@ -18,11 +18,11 @@ paxos::Faults Registers::faults(Bugs bugs) {
 }
 
 std::string Registers::problem_of(const Value& request) {
-  return problem_of_register_request(request).text;
+  return validate_register_request(request).text;
 }
 
 Value::Map Registers::execute(const Value& request, std::int64_t) {
-  return carry_out(values, request);
+  return execute_register_request(values, request);
 }
 
 }  // namespace faultrig::paxos_kv

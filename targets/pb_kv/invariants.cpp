@@ -11,7 +11,7 @@ void Invariants::after_step(std::size_t stepped, std::span<const Node* const> no
   const auto& node = static_cast<const PbNode&>(*nodes[stepped]);
   if (node.is_primary() && node.view().number >= view_) return follow_primary(node);
   const std::size_t size = node.store().operations().size();
-  const bool is_fed = node.is_backup() && node.is_fed() && node.view().number == view_;
+  const bool is_fed = node.is_backup() && node.has_begun_transfer() && node.view().number == view_;
   if (!is_fed || size == 0) return;
   const std::string& last = node.store().operations().back().id;
   if (size <= order_.size() && order_[size - 1] == last) return;

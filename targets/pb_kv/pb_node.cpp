@@ -42,10 +42,10 @@ Start without_void_records(const Start& start) {
   std::size_t begin = 0;  // of the last one that says so
   read_records(log->second, [&](std::string_view payload) {
     const std::size_t at = std::exchange(end, end + record_head + payload.size());
-    if (payload.find(Emptied::type) == payload.npos) return std::string();
+    if (payload.find(StoreReset::type) == payload.npos) return std::string();
     ByteReader in(payload);  // a value of a client may have the word in it
     const std::optional<Record> record = RecordForm<Record>::read(in);
-    if (record && std::holds_alternative<Emptied>(*record)) begin = at;
+    if (record && std::holds_alternative<StoreReset>(*record)) begin = at;
     return std::string();
   });
   Start trimmed = start;
@@ -67,10 +67,10 @@ void PbNode::on_start(const Start& start) {
   written_ = first_form_of_views(start);
   Random lives = recover(without_void_records(start), [this](const Record& record) {
     if (const auto* operation = std::get_if<Operation>(&record)) store_.apply(*operation);
-    if (std::holds_alternative<Emptied>(record)) store_ = Store();
+    if (std::holds_alternative<StoreReset>(record)) store_ = Store();
     if (const auto* state = std::get_if<ServiceState>(&record)) written_ = *state;
   });
-  life_ = lives.between(1, std::int64_t{1} << 52);
+  incarnation_ = lives.between(1, std::int64_t{1} << 52);
   safe_ = store_.size();
   if (bugs_.has(Bug::vs_view_forgotten)) written_ = {};
   service_ =
@@ -83,18 +83,18 @@ void PbNode::on_start(const Start& start) {
 
 void PbNode::on_timer(TimerId) {
   if (place() == service) {
-    service_.look(now());
-    remember_views();
+    service_.tick(now());
+    persist_view();
   } else {
     const bool is_complete = is_primary() && (view_.backup == nobody || has_complete_backup_);
-    tell(service, Ping{life_, is_complete ? view_.number : 0});
-    if (is_primary() && at_backup_ < store_.size()) feed_backup(at_backup_);
+    tell(service, Ping{incarnation_, is_complete ? view_.number : 0});
+    if (is_primary() && at_backup_ < store_.size()) send_to_backup(at_backup_);
   }
-  ask_again(now() - std::chrono::milliseconds(config_.retry_ms));
+  retry_requests(now() - std::chrono::milliseconds(config_.retry_ms));
   set_timer(tick_timer, config_.ping_ms);
 }
 
-void PbNode::remember_views() {
+void PbNode::persist_view() {
   if (service_.state() == written_) return;
   written_ = service_.state();
   ++unwritten_;
@@ -104,16 +104,16 @@ void PbNode::remember_views() {
 void PbNode::handle(Place from, const Ping& message) {
   if (place() != service) return;
   service_.ping(from, message.life, message.complete, now());
-  remember_views();
+  persist_view();
   // Nobody hears of a view that a restart could take back.
   if (unwritten_ > 0) return;
   view_ = service_.view();
-  tell(from, Viewed{view_, message.life});
+  tell(from, PingReply{view_, message.life});
 }
 
-void PbNode::handle(Place, const Viewed& message) {
+void PbNode::handle(Place, const PingReply& message) {
   // An answer to an earlier life may be from before the service noticed the restart.
-  if (message.life != life_ || message.view.number <= view_.number) return;
+  if (message.life != incarnation_ || message.view.number <= view_.number) return;
   view_ = message.view;
   trace(is_primary()  ? "pb.primary"
         : is_backup() ? "pb.backup"
@@ -122,18 +122,19 @@ void PbNode::handle(Place, const Viewed& message) {
   waiters_.clear();  // whoever waits asks again
   has_complete_backup_ = false;
   at_backup_ = 0;
-  when_begun_ = store_.size();
-  if (is_primary()) feed_backup(0);
-  ask_again(now());
+  size_at_view_start_ = store_.size();
+  if (is_primary()) send_to_backup(0);
+  retry_requests(now());
 }
 
-void PbNode::on_safe(const Record& record, const Written& written) {
+void PbNode::on_safe(const Record& record, const WriteContext& written) {
   if (std::holds_alternative<ServiceState>(record)) --unwritten_;
-  const bool is_here = std::holds_alternative<Operation>(record) && written.fed_in == fed_in_;
+  const bool is_here =
+      std::holds_alternative<Operation>(record) && written.transfer_view == transfer_view_;
   if (!is_here) return;
   safe_ = written.operations;
   if (!written.is_last) return;
-  if (is_backup()) tell(view_.primary, Have{fed_in_, safe_});
+  if (is_backup()) tell(view_.primary, AppendAck{transfer_view_, safe_});
   answer_waiters();
 }
 
@@ -157,17 +158,17 @@ void ViewService::ping(Place server, std::int64_t life, std::int64_t complete, N
   if (has_restarted && has_part) begin_view(view.primary, view.backup);
 }
 
-void ViewService::look(NodeTime now) {
+void ViewService::tick(NodeTime now) {
   const View& view = state_.view;
   if (view.number == 0) return;
   const bool has_backup = view.backup != nobody && is_alive(view.backup, now);
   if (!is_alive(view.primary, now)) {
     const bool may_take_over = state_.is_complete || defects_.promotes_anybody;
-    if (has_backup && may_take_over) begin_view(view.backup, spare(now));
+    if (has_backup && may_take_over) begin_view(view.backup, idle_server(now));
     return;
   }
   if (has_backup) return;
-  const Place other = spare(now);
+  const Place other = idle_server(now);
   if (other != view.backup) begin_view(view.primary, other);
 }
 
@@ -176,7 +177,7 @@ bool ViewService::is_alive(Place server, NodeTime now) const {
   return heard != heard_.end() && now - heard->second < dead_after_;
 }
 
-Place ViewService::spare(NodeTime now) const {
+Place ViewService::idle_server(NodeTime now) const {
   for (const auto& [server, heard] : heard_) {
     const bool has_part = server == state_.view.primary || server == state_.view.backup;
     if (!has_part && is_alive(server, now)) return server;
@@ -192,26 +193,26 @@ void ViewService::begin_view(Place primary, Place backup) {
 // Gives a client's request an id and forwards it to the primary, retrying until there is a reply.
 // On a timeout, the error is definite (11) if it was never forwarded, and indefinite (0) otherwise.
 void PbNode::on_request(const Message& message) {
-  const RegisterProblem problem = problem_of_register_request(message.body);
+  const RegisterProblem problem = validate_register_request(message.body);
   if (!problem.text.empty()) return refuse(message, problem.code, problem.text);
   if (message.type() == "read" && is_backup() && bugs_.has(Bug::pb_backup_serves_clients)) {
     Store copy = store_;
     return answer(message, copy.apply({0, "", message.body}).as_map());
   }
-  const std::string id = fmt::format("{}.{:x}.{}", name(), life_, ++requests_taken_);
+  const std::string id = fmt::format("{}.{:x}.{}", name(), incarnation_, ++requests_taken_);
   requests_[id] = {message, now(), now(), false};
-  ask_primary(id);
+  forward_to_primary(id);
 }
 
-void PbNode::ask_primary(const std::string& id) {
+void PbNode::forward_to_primary(const std::string& id) {
   Request& request = requests_.at(id);
   request.asked = now();
   if (view_.primary == nobody) return;
   request.was_asked = true;
-  tell(view_.primary, Ask{id, request.message.body});
+  tell(view_.primary, PrimaryRequest{id, request.message.body});
 }
 
-void PbNode::handle(Place, const Answer& message) {
+void PbNode::handle(Place, const PrimaryReply& message) {
   const auto at = requests_.find(message.id);
   if (at == requests_.end() || !message.body.is_map()) return;
   answer(at->second.message, message.body.as_map());
@@ -219,7 +220,7 @@ void PbNode::handle(Place, const Answer& message) {
 }
 
 // A primary may answer its own requests at once, so these are looked for first.
-void PbNode::ask_again(NodeTime asked_before) {
+void PbNode::retry_requests(NodeTime asked_before) {
   std::erase_if(requests_, [&](const auto& entry) {
     const Request& request = entry.second;
     if (now() - request.since < std::chrono::milliseconds(config_.request_ms)) return false;
@@ -233,25 +234,25 @@ void PbNode::ask_again(NodeTime asked_before) {
     if (request.asked <= asked_before) late.push_back(id);
   }
   for (const std::string& id : late) {
-    if (requests_.contains(id)) ask_primary(id);
+    if (requests_.contains(id)) forward_to_primary(id);
   }
 }
 
 // --- primary and backup ---
 
-Value PbNode::take(const Operation& operation, bool is_last) {
-  add(operation, {fed_in_, store_.size() + 1, is_last});
+Value PbNode::log_and_execute(const Operation& operation, bool is_last) {
+  add(operation, {transfer_view_, store_.size() + 1, is_last});
   return store_.apply(operation);
 }
 
-void PbNode::handle(Place from, const Ask& message) {
+void PbNode::handle(Place from, const PrimaryRequest& message) {
   if (!is_primary()) return;  // and is asked again when it has heard of the view
   if (const Value* answer = store_.answer_to(message.id)) {
     waiters_.push_back({answer->integer_or("place", 0), from, message.id, *answer});
   } else {
-    Value fresh = take({view_.number, message.id, message.body}, true);
+    Value fresh = log_and_execute({view_.number, message.id, message.body}, true);
     waiters_.push_back({store_.size(), from, message.id, std::move(fresh)});
-    feed_backup(store_.size() - 1);
+    send_to_backup(store_.size() - 1);
   }
   answer_waiters();
 }
@@ -266,12 +267,12 @@ bool PbNode::is_safe(const Waiter& waiter) const {
 void PbNode::answer_waiters() {
   std::erase_if(waiters_, [&](const Waiter& waiter) {
     if (!is_safe(waiter)) return false;
-    tell(waiter.node, Answer{waiter.id, waiter.answer});
+    tell(waiter.node, PrimaryReply{waiter.id, waiter.answer});
     return true;
   });
 }
 
-void PbNode::feed_backup(std::int64_t place) {
+void PbNode::send_to_backup(std::int64_t place) {
   if (view_.backup == nobody) return;
   const auto first = store_.operations().begin();
   const std::int64_t end = std::min(store_.size(), place + config_.batch_operations);
@@ -282,12 +283,12 @@ void PbNode::handle(Place from, const Append& message) {
   const bool is_of_this_view = message.view == view_.number && is_backup();
   if (!is_of_this_view && !bugs_.has(Bug::pb_accepts_old_view_forward)) return;
   // A backup begins with nothing: what it had may be of a primary that was left alone.
-  if (is_of_this_view && !is_fed()) {
+  if (is_of_this_view && !has_begun_transfer()) {
     if (message.place != 0) return;
-    fed_in_ = view_.number;
+    transfer_view_ = view_.number;
     store_ = Store();
     safe_ = 0;
-    add(Emptied{fed_in_});
+    add(StoreReset{transfer_view_});
   }
   const bool has_gap = message.place > store_.size() && !bugs_.has(Bug::pb_forward_reorder);
   const std::int64_t end = message.place + std::ssize(message.operations);
@@ -295,23 +296,24 @@ void PbNode::handle(Place from, const Append& message) {
   for (std::int64_t place = std::max(message.place, size); !has_gap && place < end; ++place) {
     const Operation& operation =
         message.operations[static_cast<std::size_t>(place - message.place)];
-    take(operation, place + 1 == end);
+    log_and_execute(operation, place + 1 == end);
     const bool is_of_the_past = operation.view != message.view;
     if (is_of_the_past && bugs_.has(Bug::pb_transfer_without_dedup))
       store_.forget_answer_to(operation.id);
   }
   // What is new is confirmed when the disk has it.
-  if (end <= safe_) tell(from, Have{message.view, safe_});
+  if (end <= safe_) tell(from, AppendAck{message.view, safe_});
 }
 
-void PbNode::handle(Place, const Have& message) {
+void PbNode::handle(Place, const AppendAck& message) {
   if (!is_primary() || message.view != view_.number) return;
   // Only news is answered with more: a network that copies packets would else make two of each, and
   // of these four. What is lost is sent again by the timer.
   const bool is_news = message.operations > at_backup_;
   at_backup_ = std::max(at_backup_, message.operations);
-  const std::int64_t all = bugs_.has(Bug::pb_op_during_transfer) ? when_begun_ : store_.size();
-  if (is_news && !has_complete_backup_ && at_backup_ < all) feed_backup(at_backup_);
+  const std::int64_t all =
+      bugs_.has(Bug::pb_op_during_transfer) ? size_at_view_start_ : store_.size();
+  if (is_news && !has_complete_backup_ && at_backup_ < all) send_to_backup(at_backup_);
   if (at_backup_ >= all) has_complete_backup_ = true;
   answer_waiters();
 }

@@ -49,7 +49,7 @@ class Store {
  public:
   // Appends and executes the operation, and returns its reply.
   Value apply(Operation operation) {
-    Value::Map answer = carry_out(registers_, operation.body);
+    Value::Map answer = execute_register_request(registers_, operation.body);
     answer.emplace_back("place", size() + 1);
     const Value& kept = answers_[operation.id] = Value(std::move(answer));
     operations_.push_back(std::move(operation));
@@ -114,7 +114,7 @@ class ViewService {
   // Records a server's ping. `life` and `complete` are as in Ping.
   void ping(Place server, std::int64_t life, std::int64_t complete, NodeTime now);
   // Starts a new view if a dead server can be replaced, or an idle one can become the backup.
-  void look(NodeTime now);
+  void tick(NodeTime now);
   const View& view() const { return state_.view; }
   const ServiceState& state() const { return state_; }
 
@@ -122,7 +122,7 @@ class ViewService {
   bool is_alive(Place server, NodeTime now) const;
   void begin_view(Place primary, Place backup);
   // Returns a live server that is neither primary nor backup, or `nobody`.
-  Place spare(NodeTime now) const;
+  Place idle_server(NodeTime now) const;
 
   std::chrono::milliseconds dead_after_{100};
   Defects defects_;
@@ -142,25 +142,27 @@ struct Ping {
   static constexpr auto fields =
       std::tuple(field("complete", &Ping::complete), field("life", &Ping::life));
 };
-struct Viewed {
+struct PingReply {
   static constexpr std::string_view type = "view";
   View view;
   std::int64_t life = 0;  // copied from the Ping
   static constexpr auto fields =
-      std::tuple(field("life", &Viewed::life), field("view", &Viewed::view));
+      std::tuple(field("life", &PingReply::life), field("view", &PingReply::view));
 };
 // A client's request, forwarded to the primary.
-struct Ask {
+struct PrimaryRequest {
   static constexpr std::string_view type = "ask";
   std::string id;
   Value body;
-  static constexpr auto fields = std::tuple(field("body", &Ask::body), field("id", &Ask::id));
+  static constexpr auto fields =
+      std::tuple(field("body", &PrimaryRequest::body), field("id", &PrimaryRequest::id));
 };
-struct Answer {
+struct PrimaryReply {
   static constexpr std::string_view type = "answer";
   std::string id;
   Value body;
-  static constexpr auto fields = std::tuple(field("body", &Answer::body), field("id", &Answer::id));
+  static constexpr auto fields =
+      std::tuple(field("body", &PrimaryReply::body), field("id", &PrimaryReply::id));
 };
 // Operations that the primary sends to the backup.
 struct Append {
@@ -173,22 +175,22 @@ struct Append {
                  field("view", &Append::view));
 };
 // The backup's reply to Append: how many operations it has on disk.
-struct Have {
+struct AppendAck {
   static constexpr std::string_view type = "have";
   std::int64_t view = 0;
   std::int64_t operations = 0;
   static constexpr auto fields =
-      std::tuple(field("operations", &Have::operations), field("view", &Have::view));
+      std::tuple(field("operations", &AppendAck::operations), field("view", &AppendAck::view));
 };
-using PeerMessage = std::variant<Ping, Viewed, Ask, Answer, Append, Have>;
+using PeerMessage = std::variant<Ping, PingReply, PrimaryRequest, PrimaryReply, Append, AppendAck>;
 
 // A log record: the server discarded its store to receive a state transfer as this view's backup.
-struct Emptied {
+struct StoreReset {
   static constexpr std::string_view type = "emptied";
   std::int64_t view = 0;
-  static constexpr auto fields = std::tuple(field("view", &Emptied::view));
+  static constexpr auto fields = std::tuple(field("view", &StoreReset::view));
 };
-using Record = std::variant<Operation, Emptied, ServiceState>;
+using Record = std::variant<Operation, StoreReset, ServiceState>;
 
 }  // namespace faultrig::pb_kv
 
@@ -218,13 +220,13 @@ namespace faultrig::pb_kv {
 inline constexpr TimerId tick_timer = 1;
 inline constexpr const char* operations_file = "operations.log";
 
-struct Written {                // the context of an operation that is being logged
-  std::int64_t fed_in = 0;      // the node's `fed_in_` at that time
-  std::int64_t operations = 0;  // the log's length, including this operation
-  bool is_last = true;          // whether it ends its batch
+struct WriteContext {              // the context of an operation that is being logged
+  std::int64_t transfer_view = 0;  // the node's `transfer_view_` at that time
+  std::int64_t operations = 0;     // the log's length, including this operation
+  bool is_last = true;             // whether it ends its batch
 };
 
-class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
+class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, WriteContext> {
  public:
   // Throws UsageError when the values contradict each other.
   explicit PbNode(Config config = {}, BugSet bugs = {})
@@ -242,7 +244,7 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
   bool is_primary() const { return view_.primary == place(); }
   bool is_backup() const { return view_.backup == place(); }
   // Returns whether this node has begun to receive the state transfer for the current view.
-  bool is_fed() const { return fed_in_ == view_.number; }
+  bool has_begun_transfer() const { return transfer_view_ == view_.number; }
 
  private:
   friend ClusterNode;
@@ -262,40 +264,40 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
 
   void on_start(const Start& start);
   void on_timer(TimerId timer);
-  void on_safe(const Record& record, const Written& written);
+  void on_safe(const Record& record, const WriteContext& written);
   void handle(Place from, const Ping& message);
-  void handle(Place from, const Viewed& message);
-  void remember_views();
+  void handle(Place from, const PingReply& message);
+  void persist_view();
 
   // Requests
   void on_request(const Message& message);
-  void ask_primary(const std::string& id);
-  void handle(Place from, const Answer& message);
-  void ask_again(NodeTime asked_before);
+  void forward_to_primary(const std::string& id);
+  void handle(Place from, const PrimaryReply& message);
+  void retry_requests(NodeTime asked_before);
 
   // Server
-  Value take(const Operation& operation, bool is_last);
+  Value log_and_execute(const Operation& operation, bool is_last);
   void answer_waiters();
   bool is_safe(const Waiter& waiter) const;
   // Sends the backup a batch of operations, starting at log index `place`.
-  void feed_backup(std::int64_t place);
-  void handle(Place from, const Ask& message);
+  void send_to_backup(std::int64_t place);
+  void handle(Place from, const PrimaryRequest& message);
   void handle(Place from, const Append& message);
-  void handle(Place from, const Have& message);
+  void handle(Place from, const AppendAck& message);
 
   Config config_;
   BugSet bugs_;
-  std::int64_t life_ = 0;
+  std::int64_t incarnation_ = 0;
   View view_;
 
   std::map<std::string, Request> requests_;
   std::uint64_t requests_taken_ = 0;
 
   Store store_;
-  std::int64_t safe_ = 0;        // how many operations are durable
-  std::int64_t fed_in_ = 0;      // as backup: the view of the latest state transfer
-  std::int64_t at_backup_ = 0;   // as primary: how many operations are durable on the backup
-  std::int64_t when_begun_ = 0;  // as primary: the log's length when the view began
+  std::int64_t safe_ = 0;           // how many operations are durable
+  std::int64_t transfer_view_ = 0;  // as backup: the view of the latest state transfer
+  std::int64_t at_backup_ = 0;      // as primary: how many operations are durable on the backup
+  std::int64_t size_at_view_start_ = 0;  // as primary: the log's length when the view began
   bool has_complete_backup_ = false;
   std::deque<Waiter> waiters_;
 

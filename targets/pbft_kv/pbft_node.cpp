@@ -35,7 +35,7 @@ class PbftNode final
 
   // For observers.
   bool lies() const { return is(config_.silent) || is(config_.equivocates) || is(config_.forges); }
-  const std::vector<Certified>& entries() const { return entries_; }  // executed, from slot 1
+  const std::vector<Certificate>& entries() const { return entries_; }  // executed, from slot 1
 
  private:
   friend ClusterNode;
@@ -50,7 +50,7 @@ class PbftNode final
     NodeTime since{};
   };
   struct Tally {
-    Seals seals;
+    ReplicaSignatures seals;
     std::size_t votes = 0;
   };
   struct Flight {  // a slot in this view
@@ -65,8 +65,8 @@ class PbftNode final
   void on_request(const Message& request);
   void on_safe(const Record& record, const std::optional<PeerMessage>& waiting);
   void handle(Place from, const Request& request);
-  void handle(Place from, const HandedBack& reply);
-  void handle(Place from, const Propose& propose);
+  void handle(Place from, const ForwardedReply& reply);
+  void handle(Place from, const PrePrepare& propose);
   void handle(Place from, const Vote& vote);
   void handle(Place from, const Entries& entries);
   void propose_pending();
@@ -74,13 +74,13 @@ class PbftNode final
   void count(Place from, const Vote& vote);
   void look_at(Slot slot);
   void execute();
-  void apply(const Certified& entry);
+  void apply(const Certificate& entry);
   void answer_client(const Request& request);
   void repeat_what_is_late();
 
   // Views
   void handle(Place from, const Status& status);
-  void handle(Place from, const Change& change);
+  void handle(Place from, const ViewChange& change);
   void handle(Place from, const NewView& view);
   void look_at_primary();
   void start_change(std::int64_t view);
@@ -109,7 +109,7 @@ class PbftNode final
     return slot > last && slot <= last + window;
   }
   Vote vote(bool is_commit, Slot slot, const Request& request) const {
-    return sealed_vote(place(), is_commit, view_, slot, digest_of(request));
+    return signed_vote(place(), is_commit, view_, slot, digest_of(request));
   }
   static constexpr Slot window = 200;
 
@@ -119,10 +119,10 @@ class PbftNode final
   std::map<std::int64_t, Client> clients_;  // of this node, by the numbers of their requests
 
   RegisterMap values_;
-  std::vector<Certified> entries_;
+  std::vector<Certificate> entries_;
   std::map<std::int64_t, Value> answers_;  // to requests that were executed
-  std::map<Slot, Certified> committed_;    // and not executed: one before is missing
-  std::map<Slot, Certified> prepared_;     // and not executed: the latest of each slot
+  std::map<Slot, Certificate> committed_;  // and not executed: one before is missing
+  std::map<Slot, Certificate> prepared_;   // and not executed: the latest of each slot
   std::map<std::int64_t, Pending> pending_;
   Slot executed_last_tick_ = 0, executed_long_ago_ = 0;
 
@@ -130,8 +130,8 @@ class PbftNode final
   std::int64_t safe_view_ = -1;  // that is on the disk
   bool is_changing_ = true;      // to this view
   std::int64_t changes_in_a_row_ = 0;
-  NodeTime since_{};                 // of the view; of a change: since a quorum has wanted it
-  std::map<Place, Change> changes_;  // the latest of each node
+  NodeTime since_{};                     // of the view; of a change: since a quorum has wanted it
+  std::map<Place, ViewChange> changes_;  // the latest of each node
   std::optional<NewView> new_view_;
   Slot base_ = 0;                 // up to here the log was closed before this view
   std::map<Slot, Digest> bound_;  // what this view took over
@@ -158,11 +158,11 @@ void PbftNode::on_start(const Start& start) {
   bool is_first = true;
   Random rng = recover(start, [&](const Record& record) {
     is_first = false;
-    if (const auto* entered = std::get_if<Entered>(&record)) {
+    if (const auto* entered = std::get_if<ViewEntered>(&record)) {
       view_ = std::max(view_, entered->view);
       return;
     }
-    const auto& certified = std::get<Certified>(record);
+    const auto& certified = std::get<Certificate>(record);
     if (!certified.is_commit) {
       if (certified.slot > executed()) prepared_[certified.slot] = certified;
     } else if (certified.slot == executed() + 1) {
@@ -173,11 +173,11 @@ void PbftNode::on_start(const Start& start) {
   trace("pbft.recover", {{"executed", executed()}, {"view", view_}});
   set_timer(tick, config_.tick_ms);
   if (!is_first) return start_change(view_ + 1);
-  add(Entered{0});
+  add(ViewEntered{0});
 }
 
 void PbftNode::on_safe(const Record& record, const std::optional<PeerMessage>& waiting) {
-  if (const auto* entered = std::get_if<Entered>(&record)) safe_view_ = entered->view;
+  if (const auto* entered = std::get_if<ViewEntered>(&record)) safe_view_ = entered->view;
   if (waiting) tell_all(*waiting);
   begin_if_ready();
 }
@@ -202,18 +202,18 @@ void PbftNode::tell_all(const PeerMessage& message) {
 // --- for clients ---
 
 void PbftNode::on_request(const Message& request) {
-  if (const RegisterProblem problem = problem_of_register_request(request.body);
+  if (const RegisterProblem problem = validate_register_request(request.body);
       !problem.text.empty()) {
     return refuse(request, problem.code, problem.text);
   }
-  const Request sealed = sealed_request(place(), ++last_number_, request.body);
+  const Request sealed = signed_request(place(), ++last_number_, request.body);
   clients_.emplace(last_number_, Client{request, sealed, now(), {}});
   send_to_all(sealed);
   handle(place(), sealed);
 }
 
 // One of f + 1 who say the same is honest.
-void PbftNode::handle(Place from, const HandedBack& reply) {
+void PbftNode::handle(Place from, const ForwardedReply& reply) {
   const auto client = clients_.find(reply.number);
   if (client == clients_.end() || !reply.body.is_map()) return;
   std::map<Place, Value>& answers = client->second.answers;
@@ -228,7 +228,7 @@ void PbftNode::handle(Place from, const HandedBack& reply) {
 
 void PbftNode::answer_client(const Request& request) {
   if (request.number == 0 || is(config_.forges)) return;
-  tell(request.origin, HandedBack{request.number, answers_[request.number]});
+  tell(request.origin, ForwardedReply{request.number, answers_[request.number]});
 }
 
 // --- the log ---
@@ -252,13 +252,13 @@ void PbftNode::propose_pending() {
 }
 
 void PbftNode::propose(Slot slot, const Request& request) {
-  tell_all(Propose{view_, slot, request, vote(false, slot, request).seal});
+  tell_all(PrePrepare{view_, slot, request, vote(false, slot, request).seal});
 }
 
-void PbftNode::handle(Place from, const Propose& propose) {
+void PbftNode::handle(Place from, const PrePrepare& propose) {
   const Slot slot = propose.slot;
   if (is_changing_ || propose.view != view_ || from != primary() || !is_open(slot)) return;
-  const Vote its_vote = sealed_vote(from, false, view_, slot, digest_of(propose.request));
+  const Vote its_vote = signed_vote(from, false, view_, slot, digest_of(propose.request));
   if (!is_sound(propose.request) || propose.seal != its_vote.seal) return;
   const auto bound = bound_.find(slot);
   const bool is_taken = bound != bound_.end() && bound->second != its_vote.digest;
@@ -273,7 +273,7 @@ void PbftNode::handle(Place from, const Propose& propose) {
 
 void PbftNode::handle(Place from, const Vote& vote) {
   if (vote.view != view_ || !is_open(vote.slot)) return;
-  if (vote.seal != sealed_vote(from, vote.is_commit, view_, vote.slot, vote.digest).seal) return;
+  if (vote.seal != signed_vote(from, vote.is_commit, view_, vote.slot, vote.digest).seal) return;
   count(from, vote);
   look_at(vote.slot);
 }
@@ -300,19 +300,19 @@ void PbftNode::look_at(Slot slot) {
   const Tally& prepares = flight.tallies[{false, digest}];
   if (!flight.is_prepared && prepares.votes >= quorum()) {
     flight.is_prepared = true;
-    const Certified prepared{false, view_, slot, request, prepares.seals};
+    const Certificate prepared{false, view_, slot, request, prepares.seals};
     prepared_[slot] = prepared;
     // A node that votes to commit it must still know it in the next view.
     add(prepared, vote(true, slot, request));
   }
   const Tally& commits = flight.tallies[{true, digest}];
   if (commits.votes < quorum()) return;
-  committed_.emplace(slot, Certified{true, view_, slot, request, commits.seals});
+  committed_.emplace(slot, Certificate{true, view_, slot, request, commits.seals});
   execute();
 }
 
 void PbftNode::handle(Place, const Entries& entries) {
-  for (const Certified& entry : entries.entries) {
+  for (const Certificate& entry : entries.entries) {
     if (entry.slot <= executed() || committed_.contains(entry.slot)) continue;
     if (entry.is_commit && is_sound(entry, quorum())) committed_.emplace(entry.slot, entry);
   }
@@ -322,7 +322,7 @@ void PbftNode::handle(Place, const Entries& entries) {
 void PbftNode::execute() {
   for (auto next = committed_.find(executed() + 1); next != committed_.end();
        next = committed_.find(executed() + 1)) {
-    const Certified entry = std::move(next->second);
+    const Certificate entry = std::move(next->second);
     apply(entry);
     add(entry);
     answer_client(entry.request);
@@ -331,10 +331,10 @@ void PbftNode::execute() {
   propose_pending();
 }
 
-void PbftNode::apply(const Certified& entry) {
+void PbftNode::apply(const Certificate& entry) {
   const std::int64_t number = entry.request.number;
   if (number != 0 && !answers_.contains(number)) {
-    answers_[number] = Value(carry_out(values_, entry.request.body));
+    answers_[number] = Value(execute_register_request(values_, entry.request.body));
   }
   entries_.push_back(entry);
   pending_.erase(number);
@@ -351,7 +351,7 @@ void PbftNode::repeat_what_is_late() {
     flight.since = now();
     const Request& request = *flight.request;
     const Vote own = vote(false, slot, request);
-    if (primary() == place()) say(Propose{view_, slot, request, own.seal});
+    if (primary() == place()) say(PrePrepare{view_, slot, request, own.seal});
     say(own);
     const Tally& commits = flight.tallies[{true, own.digest}];
     if (commits.seals.contains(place())) say(vote(true, slot, request));
@@ -383,7 +383,7 @@ void PbftNode::equivocate(const PeerMessage& message) {
   if (const auto* vote_said = std::get_if<Vote>(&message)) {
     if (vote_said->is_commit && view_ == 0) return send(favoured, message);
   }
-  const auto* truth = std::get_if<Propose>(&message);
+  const auto* truth = std::get_if<PrePrepare>(&message);
   if (truth == nullptr) return send_to_all(message);
 
   Request other;
@@ -394,7 +394,7 @@ void PbftNode::equivocate(const PeerMessage& message) {
     const bool is_deceived = view_ == 0 ? peer == deceived : peer != favoured;
     if (!is_deceived && peer != place()) send(peer, *truth);
     if (!is_deceived || peer == place()) continue;
-    send(peer, Propose{view_, truth->slot, other, vote(false, truth->slot, other).seal});
+    send(peer, PrePrepare{view_, truth->slot, other, vote(false, truth->slot, other).seal});
     for (const bool is_commit : {false, false, true, true}) {
       send(peer, vote(is_commit, truth->slot, other));
     }
@@ -405,7 +405,7 @@ void PbftNode::answer_falsely(const Request& request) {
   const std::string type = request.body.string_or("type", "");
   Value::Map answer = {{"type", type + "_ok"}};
   if (type == "read") answer.emplace_back("value", -1);
-  tell(request.origin, HandedBack{request.number, Value(std::move(answer))});
+  tell(request.origin, ForwardedReply{request.number, Value(std::move(answer))});
 }
 
 // --- view changes and catching up ---
@@ -416,7 +416,7 @@ void PbftNode::handle(Place from, const Status& status) {
   if (status.executed < executed_long_ago_) {
     const auto first = entries_.begin() + status.executed;
     const Slot count = std::min(max_entries, executed() - status.executed);
-    tell(from, Entries{std::vector<Certified>(first, first + count)});
+    tell(from, Entries{std::vector<Certificate>(first, first + count)});
   }
   if (status.view < view_ && !is_changing_ && new_view_) tell(from, *new_view_);
 }
@@ -459,15 +459,15 @@ void PbftNode::leave_view(std::int64_t view) {
 void PbftNode::start_change(std::int64_t view) {
   leave_view(view);
   ++changes_in_a_row_;
-  Change change{view_, place(), {}, {}, 0};
+  ViewChange change{view_, place(), {}, {}, 0};
   if (!is(config_.equivocates)) {
     if (!entries_.empty()) change.last = entries_.back();
     for (const auto& [slot, prepared] : prepared_) change.prepared.push_back(prepared);
   }
-  add(Entered{view_}, sealed_change(std::move(change)));
+  add(ViewEntered{view_}, signed_view_change(std::move(change)));
 }
 
-void PbftNode::handle(Place from, const Change& change) {
+void PbftNode::handle(Place from, const ViewChange& change) {
   const auto known = changes_.find(from);
   const bool is_old = known != changes_.end() && known->second.view > change.view;
   if (from != change.node || is_old || !is_sound(change, quorum())) return;
@@ -493,7 +493,7 @@ void PbftNode::handle(Place, const NewView& view) {
   if (view.view == 0 || !is_sound(view, quorum())) return;
   if (view.view > view_) {
     leave_view(view.view);
-    add(Entered{view_});
+    add(ViewEntered{view_});
   }
   new_view_ = view;
   begin_if_ready();
@@ -508,7 +508,7 @@ void PbftNode::begin_view() {
   is_changing_ = false;
   since_ = now();
   trace("pbft.view", {{"view", view_}});
-  Beginning beginning = new_view_ ? beginning_of(new_view_->changes) : Beginning{};
+  NewViewLog beginning = new_view_ ? new_view_log(new_view_->changes) : NewViewLog{};
   if (bugs_.has(Bug::pbft_viewchange_drops_prepared)) beginning.requests.clear();
   base_ = beginning.base;
   bound_.clear();
@@ -526,7 +526,7 @@ void PbftNode::begin_view() {
 
 namespace {
 
-class HonestWatch final : public StepWatch {
+class HonestWatch final : public StepObserver {
  public:
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
     const auto* node = static_cast<const PbftNode*>(nodes[stepped]);

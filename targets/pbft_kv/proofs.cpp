@@ -8,16 +8,17 @@
 namespace faultrig::pbft_kv {
 namespace {
 
-Seal seal_of(Place node, std::uint64_t what) {
-  return static_cast<Seal>(mix64(combine(what, static_cast<std::uint64_t>(node) + 1)) >> 2);
+ReplicaSignature seal_of(Place node, std::uint64_t what) {
+  return static_cast<ReplicaSignature>(mix64(combine(what, static_cast<std::uint64_t>(node) + 1)) >>
+                                       2);
 }
 
-Seal seal_of_request(const Request& request) {
+ReplicaSignature seal_of_request(const Request& request) {
   const auto number = static_cast<std::uint64_t>(request.number);
   return seal_of(request.origin, combine(number, stable_hash(request.body)));
 }
 
-Seal seal_of_change(Change change) {
+ReplicaSignature seal_of_change(ViewChange change) {
   change.seal = 0;
   return seal_of(change.node, field_digest(change));
 }
@@ -26,19 +27,19 @@ Seal seal_of_change(Change change) {
 
 Digest digest_of(const Request& request) { return static_cast<Digest>(field_digest(request) >> 2); }
 
-Request sealed_request(Place origin, std::int64_t number, Value body) {
+Request signed_request(Place origin, std::int64_t number, Value body) {
   Request request{number, origin, std::move(body), 0};
   request.seal = seal_of_request(request);
   return request;
 }
 
-Vote sealed_vote(Place voter, bool is_commit, std::int64_t view, Slot slot, Digest digest) {
+Vote signed_vote(Place voter, bool is_commit, std::int64_t view, Slot slot, Digest digest) {
   Vote vote{is_commit, view, slot, digest, 0};
   vote.seal = seal_of(voter, field_digest(vote));
   return vote;
 }
 
-Change sealed_change(Change change) {
+ViewChange signed_view_change(ViewChange change) {
   change.seal = seal_of_change(change);
   return change;
 }
@@ -48,19 +49,19 @@ bool is_sound(const Request& request) {
   return request.seal == seal_of_request(request);
 }
 
-bool is_sound(const Certified& certified, std::size_t quorum) {
+bool is_sound(const Certificate& certified, std::size_t quorum) {
   const Digest digest = digest_of(certified.request);
   const auto has_voted = [&](const auto& vote) {
     const auto& [place, seal] = vote;
     return seal ==
-           sealed_vote(place, certified.is_commit, certified.view, certified.slot, digest).seal;
+           signed_vote(place, certified.is_commit, certified.view, certified.slot, digest).seal;
   };
   return certified.seals.size() >= quorum && is_sound(certified.request) &&
          std::ranges::all_of(certified.seals, has_voted);
 }
 
-bool is_sound(const Change& change, std::size_t quorum) {
-  const auto is_older = [&](const Certified& one) {
+bool is_sound(const ViewChange& change, std::size_t quorum) {
+  const auto is_older = [&](const Certificate& one) {
     return !one.is_commit && one.view < change.view && is_sound(one, quorum);
   };
   const bool is_executed =
@@ -71,23 +72,23 @@ bool is_sound(const Change& change, std::size_t quorum) {
 
 bool is_sound(const NewView& view, std::size_t quorum) {
   std::set<Place> nodes;
-  for (const Change& change : view.changes) {
+  for (const ViewChange& change : view.changes) {
     if (change.view != view.view || !is_sound(change, quorum)) return false;
     nodes.insert(change.node);
   }
   return nodes.size() >= quorum;
 }
 
-Beginning beginning_of(const std::vector<Change>& changes) {
-  Beginning beginning;
-  for (const Change& change : changes) {
+NewViewLog new_view_log(const std::vector<ViewChange>& changes) {
+  NewViewLog beginning;
+  for (const ViewChange& change : changes) {
     if (change.last) beginning.base = std::max(beginning.base, change.last->slot);
   }
-  std::map<Slot, const Certified*> newest;
-  for (const Change& change : changes) {
-    for (const Certified& one : change.prepared) {
+  std::map<Slot, const Certificate*> newest;
+  for (const ViewChange& change : changes) {
+    for (const Certificate& one : change.prepared) {
       if (one.slot <= beginning.base) continue;
-      const Certified*& known = newest[one.slot];
+      const Certificate*& known = newest[one.slot];
       if (known == nullptr || known->view < one.view) known = &one;
     }
   }

@@ -19,29 +19,29 @@ namespace faultrig::pbft_kv {
 using Slot = std::int64_t;    // a sequence number, from 1
 using Digest = std::int64_t;  // the hash of a request
 // A signature, which lets nodes verify a message that another node relays.
-using Seal = std::int64_t;
-using Seals = std::map<Place, Seal>;
+using ReplicaSignature = std::int64_t;
+using ReplicaSignatures = std::map<Place, ReplicaSignature>;
 
 struct Request {
   static constexpr std::string_view type = "request";
   std::int64_t number = 0;  // 0 is the null request, which fills a gap
   Place origin = 0;         // the node that acts for the client and has signed the request
   Value body;
-  Seal seal = 0;
+  ReplicaSignature seal = 0;
   static constexpr auto fields =
       std::tuple(field("body", &Request::body), field("number", &Request::number),
                  field("origin", &Request::origin), field("seal", &Request::seal));
 };
 // PRE-PREPARE: the primary assigns a sequence number to a request.
-struct Propose {
+struct PrePrepare {
   static constexpr std::string_view type = "propose";
   std::int64_t view = 0;
   Slot slot = 0;
   Request request;
-  Seal seal = 0;  // the signature of the primary's own PREPARE
+  ReplicaSignature seal = 0;  // the signature of the primary's own PREPARE
   static constexpr auto fields =
-      std::tuple(field("request", &Propose::request), field("seal", &Propose::seal),
-                 field("slot", &Propose::slot, 1), field("view", &Propose::view));
+      std::tuple(field("request", &PrePrepare::request), field("seal", &PrePrepare::seal),
+                 field("slot", &PrePrepare::slot, 1), field("view", &PrePrepare::view));
 };
 // A replica's PREPARE or COMMIT.
 struct Vote {
@@ -50,42 +50,42 @@ struct Vote {
   std::int64_t view = 0;
   Slot slot = 0;
   Digest digest = 0;
-  Seal seal = 0;
+  ReplicaSignature seal = 0;
   static constexpr auto fields = std::tuple(
       field("digest", &Vote::digest), field("is_commit", &Vote::is_commit),
       field("seal", &Vote::seal), field("slot", &Vote::slot, 1), field("view", &Vote::view));
 };
 // A prepared or committed certificate: a request and its sequence number, signed by a quorum.
-struct Certified {
+struct Certificate {
   static constexpr std::string_view type = "certified";
   bool is_commit = false;
   std::int64_t view = 0;  // the view of the votes
   Slot slot = 0;
   Request request;
-  Seals seals;
+  ReplicaSignatures seals;
   static constexpr auto fields =
-      std::tuple(field("is_commit", &Certified::is_commit), field("request", &Certified::request),
-                 field("seals", &Certified::seals), field("slot", &Certified::slot, 1),
-                 field("view", &Certified::view));
+      std::tuple(field("is_commit", &Certificate::is_commit),
+                 field("request", &Certificate::request), field("seals", &Certificate::seals),
+                 field("slot", &Certificate::slot, 1), field("view", &Certificate::view));
 };
 // VIEW-CHANGE: a replica asks for a new primary.
-struct Change {
+struct ViewChange {
   static constexpr std::string_view type = "change";
   std::int64_t view = 0;  // the view to move to
   Place node = 0;
-  std::optional<Certified> last;    // the last request that it has executed
-  std::vector<Certified> prepared;  // its prepared certificates after that
-  Seal seal = 0;
+  std::optional<Certificate> last;    // the last request that it has executed
+  std::vector<Certificate> prepared;  // its prepared certificates after that
+  ReplicaSignature seal = 0;
   static constexpr auto fields =
-      std::tuple(field("last", &Change::last), field("node", &Change::node),
-                 field("prepared", &Change::prepared), field("seal", &Change::seal),
-                 field("view", &Change::view));
+      std::tuple(field("last", &ViewChange::last), field("node", &ViewChange::node),
+                 field("prepared", &ViewChange::prepared), field("seal", &ViewChange::seal),
+                 field("view", &ViewChange::view));
 };
 // NEW-VIEW: the new primary's proof that its view may start.
 struct NewView {
   static constexpr std::string_view type = "new_view";
   std::int64_t view = 0;
-  std::vector<Change> changes;  // from a quorum
+  std::vector<ViewChange> changes;  // from a quorum
   static constexpr auto fields =
       std::tuple(field("changes", &NewView::changes), field("view", &NewView::view));
 };
@@ -99,37 +99,37 @@ struct Status {
 };
 struct Entries {
   static constexpr std::string_view type = "entries";
-  std::vector<Certified> entries;
+  std::vector<Certificate> entries;
   static constexpr auto fields = std::tuple(field("entries", &Entries::entries));
 };
 using PeerMessage =
-    std::variant<Request, HandedBack, Propose, Vote, Change, NewView, Status, Entries>;
+    std::variant<Request, ForwardedReply, PrePrepare, Vote, ViewChange, NewView, Status, Entries>;
 
-struct Entered {  // a log record: the replica will not vote in an older view
+struct ViewEntered {  // a log record: the replica will not vote in an older view
   static constexpr std::string_view type = "entered";
   std::int64_t view = 0;
-  static constexpr auto fields = std::tuple(field("view", &Entered::view));
+  static constexpr auto fields = std::tuple(field("view", &ViewEntered::view));
 };
-using Record = std::variant<Entered, Certified>;
+using Record = std::variant<ViewEntered, Certificate>;
 
 Digest digest_of(const Request& request);
-Request sealed_request(Place origin, std::int64_t number, Value body);
-Vote sealed_vote(Place voter, bool is_commit, std::int64_t view, Slot slot, Digest digest);
-Change sealed_change(Change change);
+Request signed_request(Place origin, std::int64_t number, Value body);
+Vote signed_vote(Place voter, bool is_commit, std::int64_t view, Slot slot, Digest digest);
+ViewChange signed_view_change(ViewChange change);
 
 // These verify all signatures. A certificate or new view also needs `quorum` signers.
 bool is_sound(const Request& request);
-bool is_sound(const Certified& certified, std::size_t quorum);
-bool is_sound(const Change& change, std::size_t quorum);
+bool is_sound(const Certificate& certified, std::size_t quorum);
+bool is_sound(const ViewChange& change, std::size_t quorum);
 bool is_sound(const NewView& view, std::size_t quorum);
 
 // What a new view inherits. All requests up to `base` are committed, and a correct replica has
 // them. A later request that may have committed must keep its sequence number; every quorum
 // includes a replica that prepared it.
-struct Beginning {
+struct NewViewLog {
   Slot base = 0;
   std::map<Slot, Request> requests;  // one for each slot after `base`, without gaps
 };
-Beginning beginning_of(const std::vector<Change>& changes);
+NewViewLog new_view_log(const std::vector<ViewChange>& changes);
 
 }  // namespace faultrig::pbft_kv

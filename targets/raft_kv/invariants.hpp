@@ -69,11 +69,11 @@ class Invariants final : public ClusterObserver {
     bool is_start = false;  // whether the node has just started
 
     // Returns whether the node was leader of the same term before and after the step.
-    bool leads_on() const {
+    bool is_still_leader() const {
       return !is_start && node.role() == Role::leader && before.role == Role::leader &&
              before.term == node.term();
     }
-    bool is_new_leader() const { return node.role() == Role::leader && !leads_on(); }
+    bool is_new_leader() const { return node.role() == Role::leader && !is_still_leader(); }
   };
   struct Vote {
     NodeName candidate;
@@ -85,7 +85,7 @@ class Invariants final : public ClusterObserver {
     Index cut = 0;        // how many old entries after `kept` were removed
     bool is_new = false;  // an installed snapshot replaced the log
   };
-  struct Row {  // an entry when it was first seen
+  struct EntrySummary {  // an entry when it was first seen
     Term term = 0;
     std::uint64_t digest = 0;
     Term before = 0;  // the term of the entry before it
@@ -104,7 +104,7 @@ class Invariants final : public ClusterObserver {
     }
   };
   // What an operation reads or changes: a register by its key, or the set or the counter with nil.
-  using Place = std::pair<ReadSubject, Value>;
+  using ObjectId = std::pair<ReadSubject, Value>;
   struct Change {
     Index index = 0;
     Value content;
@@ -128,7 +128,7 @@ class Invariants final : public ClusterObserver {
   void check_one_leader(const RaftNode& node);
   void check_one_vote(const Step& step);
   // Checks that a restart has kept the durable term, vote and entries.
-  void check_promises(const Step& step);
+  void check_persistent_state(const Step& step);
 
   // Logs (invariants/log_safety.cpp).
   static LogChange change_between(const Log& before, const Log& now);
@@ -136,14 +136,14 @@ class Invariants final : public ClusterObserver {
   static void follow(Log& before, const Log& now, const LogChange& change);
   void check_log(const Step& step, const LogChange& change);
   void check_appended(const RaftNode& node, Index index);
-  void check_cut(const Step& step, const LogChange& change);
+  void check_truncation(const Step& step, const LogChange& change);
 
   // Membership changes (invariants/leadership.cpp).
   void forget(std::size_t place);  // drops the history of a node that rejoins empty
   void check_members(const Step& step, const LogChange& change);
   void check_change(const Step& step, Index index);
   // Returns the members that the node's log and snapshot prescribe.
-  std::vector<NodeNumber> members_after(const RaftNode& node) const;
+  std::vector<NodeNumber> expected_members(const RaftNode& node) const;
 
   // Commitment (invariants/log_safety.cpp).
   void check_commits(const Step& step);
@@ -155,7 +155,7 @@ class Invariants final : public ClusterObserver {
   Facts why_incomplete(const RaftNode& leader, Index index) const;
   void check_leaders_commit(const RaftNode& node);
   // Checks that the commit index and the applied index never decrease.
-  void check_direction(const Step& step);
+  void check_monotonic_indexes(const Step& step);
   void check_committed(const Step& step, Index index);
   std::string who_committed(const RaftNode& node, const Entry* entry, Index index) const;
 
@@ -166,16 +166,16 @@ class Invariants final : public ClusterObserver {
 
   // Client replies (invariants/clients.cpp).
   template <typename Visit>
-  static void for_each_place(OperationKind kind, const Value& operation, bool reads, Visit visit);
-  Value content_of(const Place& place) const;
-  const std::vector<Change>& changes_of(const Place& place) const;
+  static void for_each_object(OperationKind kind, const Value& operation, bool reads, Visit visit);
+  Value content_of(const ObjectId& place) const;
+  const std::vector<Change>& changes_of(const ObjectId& place) const;
   void learn_change(Index index, const LogCommand& command);
   void check_read(const OpenRead& read, const Message& reply);
   // Returns whether the object had the value `answer` at index `asked_at` or later.
-  bool is_possible(const Place& place, Index asked_at, const Value& answer) const;
+  bool is_possible(const ObjectId& place, Index asked_at, const Value& answer) const;
   const RaftNode* answerer_of(const Message& reply) const;
-  Facts why_unfounded(const Message& reply) const;
-  Facts why_stale(const Place& place, const Value& answer, const Message& reply) const;
+  Facts explain_uncommitted_ack(const Message& reply) const;
+  Facts why_stale(const ObjectId& place, const Value& answer, const Message& reply) const;
 
   Findings findings_;
   std::vector<Seen> seen_;  // by node index
@@ -188,8 +188,8 @@ class Invariants final : public ClusterObserver {
   std::set<Term> voted_twice_;
   bool lost_entries_ = false;  // whether some restart has lost durable entries
 
-  std::vector<Row> rows_;                            // by index; the first term seen there
-  std::map<std::pair<Index, Term>, Row> more_rows_;  // entries with other terms
+  std::vector<EntrySummary> rows_;                            // by index; the first term seen there
+  std::map<std::pair<Index, Term>, EntrySummary> more_rows_;  // entries with other terms
 
   bool has_seen_changes_ = false;  // whether any log has had a membership change
   std::map<Index, std::vector<std::string>> changes_of_members_;  // committed ones only
@@ -204,7 +204,7 @@ class Invariants final : public ClusterObserver {
   ReadSubject keyless_reads_;
   std::unordered_set<std::uint64_t> committed_requests_;
   std::unordered_set<std::uint64_t> changing_transactions_;  // transactions that write
-  std::map<Place, std::vector<Change>> changes_;
+  std::map<ObjectId, std::vector<Change>> changes_;
   std::unordered_map<std::uint64_t, OpenRead> open_reads_;
 };
 

@@ -35,7 +35,7 @@ struct Begun {
 };
 
 class LimiterNode final
-    : public ClusterNode<LimiterNode, std::variant<HandedOn, HandedBack>, Begun, bool> {
+    : public ClusterNode<LimiterNode, std::variant<ForwardedRequest, ForwardedReply>, Begun, bool> {
  public:
   explicit LimiterNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
   std::string describe() const override;
@@ -46,8 +46,8 @@ class LimiterNode final
   void on_timer(TimerId timer);
   void on_request(const Message& request);
   void on_safe(const Begun& begun, bool waiting);
-  void handle(Place from, const HandedOn& request);
-  void handle(Place from, const HandedBack& back);
+  void handle(Place from, const ForwardedRequest& request);
+  void handle(Place from, const ForwardedReply& back);
 
   Value::Map execute(const Value& request);
   Bucket& filled_bucket(const Value& key);
@@ -90,7 +90,7 @@ void LimiterNode::on_safe(const Begun&, bool) {}
 void LimiterNode::on_timer(TimerId) {
   set_timer(tick, config_.request_ms / 4 + 1);
   const NodeTime late = now() - std::chrono::milliseconds(config_.request_ms);
-  for (const Message& client : clients_.take_late(late)) {
+  for (const Message& client : clients_.take_expired(late)) {
     if (bugs_.has(Bug::rl_fail_open)) {
       answer(client, answer_with(true));
     } else {
@@ -112,12 +112,12 @@ void LimiterNode::on_request(const Message& request) {
 }
 
 void LimiterNode::ask_store(std::int64_t number, const Value& body) {
-  const HandedOn request{number, body};
+  const ForwardedRequest request{number, body};
   if (place() == store) return handle(place(), request);
   send(store, request);
 }
 
-void LimiterNode::handle(Place, const HandedBack& back) {
+void LimiterNode::handle(Place, const ForwardedReply& back) {
   const std::optional<Message> client = clients_.take(back.number);
   if (!client || !back.body.is_map()) return;
   if (back.body.string_or("type", "") != "look_ok") return answer(*client, back.body.as_map());
@@ -132,10 +132,10 @@ void LimiterNode::handle(Place, const HandedBack& back) {
 
 // --- the node with the buckets ---
 
-void LimiterNode::handle(Place from, const HandedOn& request) {
+void LimiterNode::handle(Place from, const ForwardedRequest& request) {
   if (place() != store || !answered_.insert(request.number).second) return;
   if (request.body.find("key") == nullptr) return;
-  const HandedBack back{request.number, Value(execute(request.body))};
+  const ForwardedReply back{request.number, Value(execute(request.body))};
   if (from == place()) return handle(place(), back);
   send(from, back);
 }

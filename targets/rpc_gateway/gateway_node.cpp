@@ -32,14 +32,14 @@ void GatewayNode::on_start(const Start& start) {
   if (bugs_.has(Bug::rpc_dedup_volatile)) results_.clear();
   life_ = rng_.between(1, std::int64_t{1} << 52);
   trace("gateway.recover", {{"balance", balance_}});
-  note("gateway.begin", {{"attempt_ms", config_.attempt_ms},
-                         {"breaker_failures", config_.breaker_failures},
-                         {"breaker_ms", config_.breaker_ms}});
+  trace_step("gateway.begin", {{"attempt_ms", config_.attempt_ms},
+                               {"breaker_failures", config_.breaker_failures},
+                               {"breaker_ms", config_.breaker_ms}});
   set_timer(tick, tick_ms);
 }
 
-void GatewayNode::note(const char* event,
-                       std::initializer_list<std::pair<const char*, std::int64_t>> numbers) {
+void GatewayNode::trace_step(const char* event,
+                             std::initializer_list<std::pair<const char*, std::int64_t>> numbers) {
   if (config_.tells == 0) return;
   Value::Map fields(numbers.begin(), numbers.end());
   fields.emplace_back("ms", std::chrono::floor<std::chrono::milliseconds>(now()).count());
@@ -60,7 +60,7 @@ void GatewayNode::on_request(const Message& request) {
   pending = {
       request, {{place(), life_, number}, 0, amount}, now() + milliseconds(config_.deadline_ms)};
   pending.number = number;
-  note("gateway.request", {{"call", number}});
+  trace_step("gateway.request", {{"call", number}});
   attempt(pending);
 }
 
@@ -71,9 +71,9 @@ void GatewayNode::attempt(Pending& pending) {
   const std::int64_t wait =
       bugs_.has(Bug::rpc_no_jitter) ? longest : rng_.between((longest + 1) / 2, longest);
   pending.next_attempt = now() + milliseconds(wait);
-  if (!breaker_.lets_through(now())) return;
+  if (!breaker_.allow_attempt(now())) return;
   const bool is_nameless = pending.attempts > 0 && bugs_.has(Bug::obs_correlation_id_lost);
-  note("gateway.attempt", {{"call", is_nameless ? 0 : pending.number}, {"wait", wait}});
+  trace_step("gateway.attempt", {{"call", is_nameless ? 0 : pending.number}, {"wait", wait}});
   if (++pending.attempts > 1 && bugs_.has(Bug::rpc_retry_new_key))
     pending.call.id.number = ++last_number_;
   pending.call.settled = pending_.begin()->first;
@@ -84,8 +84,8 @@ void GatewayNode::attempt(Pending& pending) {
 void GatewayNode::on_timer(TimerId) {
   set_timer(tick, tick_ms);
   // Without calls of clients, one of its own finds out whether the ledger is back.
-  if (pending_.empty() && !breaker_.is_closed() && breaker_.lets_through(now())) {
-    note("gateway.probe");
+  if (pending_.empty() && !breaker_.is_closed() && breaker_.allow_attempt(now())) {
+    trace_step("gateway.probe");
     send(ledger, Call{{place(), life_, 0}, 0, 0});
   }
   for (auto at = pending_.begin(); at != pending_.end();) {
@@ -94,7 +94,7 @@ void GatewayNode::on_timer(TimerId) {
     if (now() < pending.deadline) {
       if (now() >= pending.next_attempt) {
         if (pending.attempts > 0) {
-          note("gateway.silence");
+          trace_step("gateway.silence");
           if (!bugs_.has(Bug::breaker_never_opens)) breaker_.failed(now());
         }
         attempt(pending);
@@ -106,13 +106,13 @@ void GatewayNode::on_timer(TimerId) {
     const bool is_certain = pending.attempts == 0 || bugs_.has(Bug::rpc_timeout_is_failure);
     refuse(pending.request, is_certain ? ErrorCode::temporarily_unavailable : ErrorCode::timeout,
            "the ledger does not answer");
-    note("gateway.over", {{"call", pending.number}});
+    trace_step("gateway.over", {{"call", pending.number}});
     at = pending_.erase(at);
   }
 }
 
 void GatewayNode::handle(Place, const Result& result) {
-  note("gateway.answer");
+  trace_step("gateway.answer");
   breaker_.succeeded();
   const auto at = std::find_if(pending_.begin(), pending_.end(), [&](const auto& each) {
     return result.life == life_ && each.second.call.id.number == result.number;
@@ -120,7 +120,7 @@ void GatewayNode::handle(Place, const Result& result) {
   if (at == pending_.end()) return;
   const Pending pending = std::move(at->second);
   pending_.erase(at);
-  note("gateway.over", {{"call", pending.number}});
+  trace_step("gateway.over", {{"call", pending.number}});
   if (result.is_refused) {
     refuse(pending.request, ErrorCode::precondition_failed, "this call was made before");
   } else if (pending.call.amount == 0) {

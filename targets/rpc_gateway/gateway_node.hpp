@@ -63,37 +63,37 @@ using PeerMessage = std::variant<Call, Result>;
 // A circuit breaker. It passes calls while closed, and opens after `failures` consecutive failures.
 // After each `pause` it is half-open and passes one trial call. Source: Nygard, "Release It!"
 // (2007), chapter 5.
-class Breaker {
+class CircuitBreaker {
  public:
-  Breaker(std::int64_t failures, std::chrono::nanoseconds pause, BugSet bugs)
-      : failures_(failures), pause_(pause), bugs_(bugs) {}
+  CircuitBreaker(std::int64_t failures, std::chrono::nanoseconds pause, BugSet bugs)
+      : failure_threshold_(failures), pause_(pause), bugs_(bugs) {}
 
   // Returns whether an attempt may be made now. Report its outcome with succeeded() or failed(). A
   // trial call without an outcome is followed by another after the pause.
-  bool lets_through(NodeTime now) {
-    if (seen_ < failures_) return true;
-    if (now < closed_until_) return false;
+  bool allow_attempt(NodeTime now) {
+    if (consecutive_failures_ < failure_threshold_) return true;
+    if (now < open_until_) return false;
     if (bugs_.has(Bug::breaker_halfopen_flood)) return true;
     if (bugs_.has(Bug::breaker_halfopen_stuck) && is_probing_) return false;
     is_probing_ = true;
-    closed_until_ = now + pause_;  // the next probe, should this one get lost
+    open_until_ = now + pause_;  // the next probe, should this one get lost
     return true;
   }
   void succeeded() {
-    seen_ = 0;
+    consecutive_failures_ = 0;
     is_probing_ = false;
   }
   void failed(NodeTime now) {
-    if (++seen_ == failures_) closed_until_ = now + pause_;
+    if (++consecutive_failures_ == failure_threshold_) open_until_ = now + pause_;
   }
-  bool is_closed() const { return seen_ < failures_; }
+  bool is_closed() const { return consecutive_failures_ < failure_threshold_; }
 
  private:
-  std::int64_t failures_;
+  std::int64_t failure_threshold_;
   std::chrono::nanoseconds pause_;
   BugSet bugs_;
-  std::int64_t seen_ = 0;  // consecutive failures
-  NodeTime closed_until_{};
+  std::int64_t consecutive_failures_ = 0;  // consecutive failures
+  NodeTime open_until_{};
   bool is_probing_ = false;
 };
 
@@ -105,7 +105,7 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
   std::int64_t balance() const { return balance_; }
   // Returns how many updates the ledger has applied.
   std::int64_t changes() const { return changes_; }
-  bool lets_calls_through() const { return breaker_.is_closed(); }
+  bool is_breaker_closed() const { return breaker_.is_closed(); }
 
  private:
   friend ClusterNode;
@@ -124,8 +124,8 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
   void attempt(Pending& pending);
   void handle(Place from, const Result& result);
   // Emits a trace event for spec.lua to check.
-  void note(const char* event,
-            std::initializer_list<std::pair<const char*, std::int64_t>> numbers = {});
+  void trace_step(const char* event,
+                  std::initializer_list<std::pair<const char*, std::int64_t>> numbers = {});
 
   // The ledger.
   void handle(Place from, const Call& call);
@@ -140,7 +140,7 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
   std::int64_t life_ = 0;
   std::int64_t last_number_ = 0;
   std::map<std::int64_t, Pending> pending_;  // by the number of the first attempt
-  Breaker breaker_;
+  CircuitBreaker breaker_;
   std::int64_t steps_ = 0;  // events traced since the start
 
   std::int64_t balance_ = 0;

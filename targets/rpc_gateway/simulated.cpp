@@ -25,7 +25,7 @@ class LedgerWatch final : public ClusterObserver {
   std::string disagreement(std::span<const Node* const> nodes) const override {
     for (std::size_t i = 0; i < nodes.size(); ++i) {
       const auto* gateway = static_cast<const GatewayNode*>(nodes[i]);
-      if (gateway == nullptr || gateway->lets_calls_through()) continue;
+      if (gateway == nullptr || gateway->is_breaker_closed()) continue;
       return fmt::format("the circuit breaker of n{} is still open", i + 1);
     }
     return "";

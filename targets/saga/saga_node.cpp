@@ -164,12 +164,12 @@ void SagaNode::on_request(const Message& request) {
 void SagaNode::move(Progress progress, std::int64_t step, std::int64_t failed) {
   progress.step = step;
   progress.failed = failed;
-  keep(progress, !bugs_.has(Bug::saga_log_lost));
+  log_and_apply(progress, !bugs_.has(Bug::saga_log_lost));
   if (open_.contains(progress.trip)) return call_service(progress);
   const auto client = clients_.extract(progress.trip);
   if (client && step == steps) reply(client.mapped(), {{"type", "book_ok"}});
   if (client && step < 0) {
-    decline(client.mapped(), ErrorCode::abort, "a step has failed, and all are undone");
+    reply_error(client.mapped(), ErrorCode::abort, "a step has failed, and all are undone");
   }
 }
 
@@ -216,7 +216,7 @@ void SagaNode::on_timer(TimerId) {
   set_timer(tick, config_.resend_ms);
   std::erase_if(auditors_, [this](const auto& entry) {
     if (now() - entry.second.since < timeout) return false;
-    decline(entry.second.client, ErrorCode::temporarily_unavailable, "a service is away");
+    reply_error(entry.second.client, ErrorCode::temporarily_unavailable, "a service is away");
     return true;
   });
   const std::map<Trip, Saga> open = open_;  // which changes meanwhile
@@ -266,7 +266,7 @@ void SagaNode::handle(Place from, const Reserve& call) {
   const bool is_refused = is_too_late || call.seats > max_seats;
   const bool is_new =
       !booking.is_reserved || (!booking.is_cancelled && bugs_.has(Bug::saga_retry_new_key));
-  if (!is_refused && is_new) keep(call);
+  if (!is_refused && is_new) log_and_apply(call);
   post(from, Reserved{call.orchestrator, call.trip, call.step, is_refused ? 0 : call.seats});
 }
 
@@ -279,11 +279,11 @@ void SagaNode::apply(const Reserve& call) {
 void SagaNode::handle(Place from, const Cancel& call) {
   const Booking& booking = bookings_[call.orchestrator][{call.trip, call.step}];
   const bool is_new = !booking.is_cancelled;
-  if (is_new || bugs_.has(Bug::saga_compensation_not_idempotent)) keep(call);
+  if (is_new || bugs_.has(Bug::saga_compensation_not_idempotent)) log_and_apply(call);
   if (is_new) {
-    announce("saga.cancel", {{"from_the_end", steps - call.step},
-                             {"orchestrator", call.orchestrator + 1},
-                             {"trip", call.trip}});
+    trace_when_durable("saga.cancel", {{"from_the_end", steps - call.step},
+                                       {"orchestrator", call.orchestrator + 1},
+                                       {"trip", call.trip}});
   }
   post(from, Cancelled{call.orchestrator, call.trip, call.step});
 }

@@ -120,8 +120,8 @@ void FileNode::on_start(const Start& start) {
 void FileNode::on_timer(TimerId) {
   set_timer(tick, tick_ms);
   const NodeTime late = now() - std::chrono::milliseconds(config_.request_ms);
-  for (const Message& client : clients_.take_late(late)) {
-    decline(client, ErrorCode::timeout, "the server does not answer");
+  for (const Message& client : clients_.take_expired(late)) {
+    reply_error(client, ErrorCode::timeout, "the server does not answer");
   }
   std::erase_if(waiting_, [this](const auto& entry) { return !clients_.has(entry.first); });
 }
@@ -215,7 +215,7 @@ void FileNode::handle(Place from, const Flush& flush) {
   if (bugs_.has(Bug::cto_lost_truncate) && old.content.size() > next.content.size()) {
     next.content += old.content.substr(next.content.size());
   }
-  keep(Flush{flush.number, flush.file, next}, !bugs_.has(Bug::cto_server_volatile));
+  log_and_apply(Flush{flush.number, flush.file, next}, !bugs_.has(Bug::cto_server_volatile));
   post(from, Flushed{flush.number, next.version});
 }
 

@@ -26,7 +26,8 @@ DiskImage files_of(const DiskImage& disk, std::int64_t part) {
 
 paxos::PaxosNode<Shards> group_member(const Config& config, BugSet bugs, std::int64_t group) {
   Shards shards(config, bugs);
-  for (std::int64_t shard = group; shard < config.shards; shard += config.groups) shards.own(shard);
+  for (std::int64_t shard = group; shard < config.shards; shard += config.groups)
+    shards.add_initial_shard(shard);
   return paxos::PaxosNode<Shards>(config, bugs, std::move(shards));
 }
 
@@ -107,7 +108,7 @@ void ShardNode::on_message(const Message& message) {
     }
     if (!Shards::is_move(type)) return step_data(MessageReceived{message});
     return effects_->send(
-        error_reply(message, ErrorCode::not_supported, problem_of_register_request({}).text));
+        error_reply(message, ErrorCode::not_supported, validate_register_request({}).text));
   }
   const Value body = message.wire_body();
   const Value* inner = body.find("body");
@@ -142,7 +143,7 @@ void ShardNode::on_member_request(const Message& message, bool joins) {
   if (place == nodes_.end()) return refuse(ErrorCode::malformed_request, "`node` names no node");
   const std::int64_t group = (place - nodes_.begin()) % config_.groups;
   if (master_.machine().left.contains(group) == joins) {
-    ask(true, {{"type", joins ? "join_group" : "leave_group"}, {"group", group}});
+    submit_command(true, {{"type", joins ? "join_group" : "leave_group"}, {"group", group}});
     return refuse(ErrorCode::temporarily_unavailable, "the master is being asked");
   }
   if (!joins && group != group_) {
@@ -160,9 +161,9 @@ void ShardNode::on_tick() {
   const bool is_time = clocks_.monotonic >= last_move_ + std::chrono::milliseconds(config_.move_ms);
   if (master_.leads() && config_.move_ms > 0 && config_.groups > 1 && is_time) {
     last_move_ = clocks_.monotonic;
-    ask(true, {{"type", "move"},
-               {"shard", rng_.between(0, config_.shards - 1)},
-               {"to", rng_.between(0, config_.groups - 1)}});
+    submit_command(true, {{"type", "move"},
+                          {"shard", rng_.between(0, config_.shards - 1)},
+                          {"to", rng_.between(0, config_.groups - 1)}});
   }
   if (data_.leads()) move_shards();
 }
@@ -173,7 +174,8 @@ void ShardNode::move_shards() {
   for (const auto& [number, shard] : std::map(data_.machine().shards)) {
     const Assignment& its = wanted[static_cast<std::size_t>(number)];
     if (!shard.is_leaving && its.group != group_ && its.since > shard.since) {
-      ask(false, {{"type", "leave"}, {"shard", number}, {"change", its.since}, {"to", its.group}});
+      submit_command(
+          false, {{"type", "leave"}, {"shard", number}, {"change", its.since}, {"to", its.group}});
     }
     if (!shard.is_leaving) continue;
     const std::int64_t to = bugs_.has(Bug::shard_sent_to_latest) ? its.group : shard.to;
@@ -184,19 +186,19 @@ void ShardNode::move_shards() {
     std::map<Value, Value> values = shard.values;
     if (bugs_.has(Bug::shard_sent_in_part) && values.size() > 1) values.erase(values.begin());
     const auto turn = static_cast<std::size_t>(ticks_) % members.size();
-    tell(members[turn], Transfer{number, shard.change, std::move(values)});
+    send_to(members[turn], Transfer{number, shard.change, std::move(values)});
     if (bugs_.has(Bug::shard_dropped_before_confirmed)) {
-      ask(false, {{"type", "drop"}, {"shard", number}, {"change", shard.change}});
+      submit_command(false, {{"type", "drop"}, {"shard", number}, {"change", shard.change}});
     }
   }
   if (!bugs_.has(Bug::shard_serve_before_install)) return;
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     const auto number = static_cast<std::int64_t>(i);
     if (wanted[i].group != group_ || data_.machine().shards.contains(number)) continue;
-    ask(false, {{"type", "install"},
-                {"shard", number},
-                {"change", wanted[i].since},
-                {"values", Value(Value::List())}});
+    submit_command(false, {{"type", "install"},
+                           {"shard", number},
+                           {"change", wanted[i].since},
+                           {"values", Value(Value::List())}});
   }
 }
 
@@ -205,26 +207,26 @@ void ShardNode::handle(const NodeName& from, const Transfer& message) {
   const auto known = latest.find(message.shard);
   const bool is_installed = known != latest.end() && known->second >= message.change;
   if (is_installed || bugs_.has(Bug::shard_confirmed_early)) {
-    tell(from, Installed{message.shard, message.change});
+    send_to(from, Installed{message.shard, message.change});
   }
   if (is_installed && !bugs_.has(Bug::shard_old_move_overwrites)) return;
-  ask(false, {{"type", "install"},
-              {"shard", message.shard},
-              {"change", message.change},
-              {"values", field_value(message.values)}});
+  submit_command(false, {{"type", "install"},
+                         {"shard", message.shard},
+                         {"change", message.change},
+                         {"values", field_value(message.values)}});
 }
 
 void ShardNode::handle(const NodeName&, const Installed& message) {
-  ask(false, {{"type", "drop"}, {"shard", message.shard}, {"change", message.change}});
+  submit_command(false, {{"type", "drop"}, {"shard", message.shard}, {"change", message.change}});
 }
 
-void ShardNode::ask(bool is_for_master, Value::Map body) {
+void ShardNode::submit_command(bool is_for_master, Value::Map body) {
   body.emplace_back("msg_id", 1);
   const MessageReceived request{{"nobody", self_, Value(std::move(body))}};
   return is_for_master ? step_master(request) : step_data(request);
 }
 
-void ShardNode::tell(const NodeName& to, GroupMessage message) {
+void ShardNode::send_to(const NodeName& to, GroupMessage message) {
   effects_->send(
       {self_, to, Value(), std::make_shared<const StructBody<GroupMessage>>(std::move(message))});
 }
@@ -236,7 +238,7 @@ bool Shards::is_move(const std::string& type) {
 std::string Shards::problem_of(const Value& request) {
   const std::string type = request.string_or("type", "");
   if (type == "install" && request.find("values") == nullptr) return "install needs `values`";
-  return is_move(type) ? "" : problem_of_register_request(request).text;
+  return is_move(type) ? "" : validate_register_request(request).text;
 }
 
 Value::Map Shards::execute(const Value& request, std::int64_t) {
@@ -254,7 +256,7 @@ Value::Map Shards::execute(const Value& request, std::int64_t) {
     return error_body(ErrorCode::temporarily_unavailable,
                       fmt::format("shard {} is with another group", number));
   }
-  return carry_out(shard->second.values, request);
+  return execute_register_request(shard->second.values, request);
 }
 
 Value::Map Shards::move(const std::string& type, const Value& request) {

@@ -128,7 +128,7 @@ struct Shards {
   Value::Map execute(const Value& request, std::int64_t milliseconds);
 
   // Adds an empty shard to the group's initial state.
-  void own(std::int64_t shard) { shards.emplace(shard, Shard{}); }
+  void add_initial_shard(std::int64_t shard) { shards.emplace(shard, Shard{}); }
 
   std::map<std::int64_t, Shard> shards = {};
   std::map<std::int64_t, std::int64_t> latest = {};  // the last change installed, by shard
@@ -182,10 +182,10 @@ class ShardNode final : public Node {
   void step_master(const Input& input);
   void step_data(const Input& input);
   // Submits an internal command to the master or to this node's group, and ignores the reply.
-  void ask(bool is_for_master, Value::Map body);
+  void submit_command(bool is_for_master, Value::Map body);
   void handle(const NodeName& from, const Transfer& message);
   void handle(const NodeName& from, const Installed& message);
-  void tell(const NodeName& to, GroupMessage message);
+  void send_to(const NodeName& to, GroupMessage message);
 
   Config config_;
   BugSet bugs_;

@@ -91,7 +91,7 @@ struct Values {
       std::tuple(field("accesses", &Values::accesses), field("transaction", &Values::transaction));
 };
 using PeerMessage =
-    std::variant<AskTime, TimeAnswer, Prepare, Prepared, AskFate, Outcome, Read, Values>;
+    std::variant<TimeRequest, TimeAnswer, Prepare, Prepared, AskFate, Outcome, Read, Values>;
 
 struct Locked {
   static constexpr std::string_view type = "locked";
@@ -147,7 +147,7 @@ class SpannerNode final : public ClusterNode<SpannerNode, PeerMessage, Record, W
   void on_timer(TimerId timer);
   void on_request(const Message& request);
   void on_safe(const Record& record, const Waiting& waiting);
-  void handle(Place from, const AskTime& ask);
+  void handle(Place from, const TimeRequest& ask);
   void handle(Place from, const TimeAnswer& time);
   void handle(Place from, const Prepared& prepared);
   void handle(Place from, const AskFate& ask);
@@ -223,7 +223,7 @@ void SpannerNode::on_timer(TimerId) {
   set_timer(tick, config_.tick_ms);
   if (place() != 0 && now() - last_sync_ >= std::chrono::milliseconds(config_.sync_ms)) {
     last_sync_ = now();
-    send(0, AskTime{now().count()});
+    send(0, TimeRequest{now().count()});
   }
   std::vector<std::int64_t> late;
   for (const auto& [number, transaction] : transactions_) {
@@ -246,12 +246,12 @@ void SpannerNode::on_safe(const Record& record, const Waiting& waiting) {
 
 // --- time ---
 
-void SpannerNode::handle(Place from, const AskTime& ask) {
+void SpannerNode::handle(Place from, const TimeRequest& ask) {
   if (place() == 0) send(from, TimeAnswer{ask.asked, now().count()});
 }
 
 void SpannerNode::handle(Place, const TimeAnswer& time) {
-  if (time.asked <= now().count()) true_time_.learn(time.asked, now().count(), time.time);
+  if (time.asked <= now().count()) true_time_.synchronize(time.asked, now().count(), time.time);
 }
 
 TimeInterval SpannerNode::time() const {

@@ -139,7 +139,7 @@ void SynodNode::apply(const Accept& accept) {
 void SynodNode::handle(Place from, const Prepare& prepare) {
   const Acceptor& acceptor = acceptors_[prepare.decree];
   if (prepare.ballot < acceptor.promised) return post(from, Reject{prepare, acceptor.promised});
-  if (prepare.ballot > acceptor.promised) keep(prepare, !bugs_.has(Bug::synod_no_persist));
+  if (prepare.ballot > acceptor.promised) log_and_apply(prepare, !bugs_.has(Bug::synod_no_persist));
   post(from, Promise{prepare, acceptor.last});
 }
 
@@ -149,9 +149,10 @@ void SynodNode::handle(Place from, const Accept& accept) {
   if (accept.ballot < promised && !bugs_.has(Bug::synod_accept_below_promise)) {
     return post(from, Reject{ballot, promised});
   }
-  keep(accept, !bugs_.has(Bug::synod_no_persist));
-  announce("synod.accepted",
-           {{"ballot", accept.ballot}, {"decree", accept.decree}, {"value", accept.value}});
+  log_and_apply(accept, !bugs_.has(Bug::synod_no_persist));
+  trace_when_durable(
+      "synod.accepted",
+      {{"ballot", accept.ballot}, {"decree", accept.decree}, {"value", accept.value}});
   post(from, Accepted{ballot});
 }
 
@@ -181,7 +182,7 @@ void SynodNode::begin_ballot(Decree decree, Proposer& proposer) {
   proposer.votes.clear();
   proposer.due = now() + milliseconds(config_.ballot_ms);
   ++proposer.ballots;
-  keep(prepare, !bugs_.has(Bug::synod_no_persist));
+  log_and_apply(prepare, !bugs_.has(Bug::synod_no_persist));
   post_to_all(prepare);
 }
 
@@ -219,7 +220,7 @@ void SynodNode::handle(Place from, const Accepted& accepted) {
       !has_majority_with(from, proposer)) {
     return;
   }
-  announce("synod.chosen", {{"decree", proposal.decree}, {"value", proposal.value}});
+  trace_when_durable("synod.chosen", {{"decree", proposal.decree}, {"value", proposal.value}});
   for (const Message& client : proposer.clients) {
     reply(client,
           {{"type", "propose_ok"}, {"ballots", proposer.ballots}, {"value", proposal.value}});
@@ -251,7 +252,7 @@ void SynodNode::on_timer(TimerId) {
   std::erase_if(proposers_, [this](const auto& entry) {
     if (now() - entry.second.began < max_wait) return false;
     for (const Message& client : entry.second.clients) {
-      decline(client, ErrorCode::timeout, "no ballot has found a majority");
+      reply_error(client, ErrorCode::timeout, "no ballot has found a majority");
     }
     return true;
   });

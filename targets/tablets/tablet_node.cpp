@@ -99,7 +99,7 @@ struct Appended {
   static constexpr auto fields =
       std::tuple(field("epoch", &Appended::epoch), field("number", &Appended::number));
 };
-using PeerMessage = std::variant<Beat, Table, Ask, HandedBack, Load, Content, Append, Appended>;
+using PeerMessage = std::variant<Beat, Table, Ask, ForwardedReply, Load, Content, Append, Appended>;
 using Record = std::variant<Table, Append>;
 
 class TabletNode final : public ClusterNode<TabletNode, PeerMessage, Record, Place> {
@@ -127,7 +127,7 @@ class TabletNode final : public ClusterNode<TabletNode, PeerMessage, Record, Pla
   void on_safe(const Record& record, Place waiting);
   void handle(Place from, const Table& table);
   void handle(Place from, const Ask& ask);
-  void handle(Place from, const HandedBack& back);
+  void handle(Place from, const ForwardedReply& back);
   void handle(Place from, const Content& content);
   void handle(Place from, const Appended& appended);
   void go_on(std::int64_t epoch);
@@ -184,7 +184,7 @@ void TabletNode::on_start(const Start& start) {
       return;
     }
     const auto& append = std::get<Append>(record);
-    carry_out(log_, append.body);
+    execute_register_request(log_, append.body);
     writes_[append.number] = true;
   });
   clients_.begin(rng_);
@@ -196,7 +196,7 @@ void TabletNode::on_start(const Start& start) {
 
 void TabletNode::on_timer(TimerId) {
   set_timer(tick, config_.beat_ms);
-  for (const Message& late : clients_.take_late(now() - client_timeout)) {
+  for (const Message& late : clients_.take_expired(now() - client_timeout)) {
     refuse(late, ErrorCode::timeout, "the owner of the tablet does not answer");
   }
   if (place() == master) return look_after_tablets();
@@ -223,7 +223,7 @@ const Tablet* TabletNode::tablet_with(std::int64_t epoch) const {
 // --- clients ---
 
 void TabletNode::on_request(const Message& request) {
-  if (const RegisterProblem problem = problem_of_register_request(request.body);
+  if (const RegisterProblem problem = validate_register_request(request.body);
       !problem.text.empty()) {
     return refuse(request, problem.code, problem.text);
   }
@@ -234,7 +234,7 @@ void TabletNode::on_request(const Message& request) {
   tell(tablet->owner, Ask{clients_.add(request, now()), tablet->epoch, request.body});
 }
 
-void TabletNode::handle(Place, const HandedBack& back) {
+void TabletNode::handle(Place, const ForwardedReply& back) {
   const std::optional<Message> client = clients_.take(back.number);
   if (client && back.body.is_map()) answer(*client, back.body.as_map());
 }
@@ -266,7 +266,7 @@ void TabletNode::handle(Place from, const Ask& ask) {
   }
   // An earlier copy of the request may have been executed while the tablet was here.
   tell(from,
-       HandedBack{ask.number, Value(error_body(ErrorCode::timeout, "the tablet is not here"))});
+       ForwardedReply{ask.number, Value(error_body(ErrorCode::timeout, "the tablet is not here"))});
 }
 
 void TabletNode::handle(Place, const Content& content) {
@@ -285,7 +285,7 @@ void TabletNode::go_on(std::int64_t epoch) {
   while (!tablet.requests.empty()) {
     const auto [from, ask] = tablet.requests.front();
     RegisterMap after = tablet.registers;
-    const Value result(carry_out(after, ask.body));
+    const Value result(execute_register_request(after, ask.body));
     const bool is_read = ask.body.string_or("type", "") == "read";
     if (!is_read && result.string_or("type", "") != "error") {
       send(master, Append{epoch, ask.number, ask.body});
@@ -295,7 +295,7 @@ void TabletNode::go_on(std::int64_t epoch) {
       return;  // somebody else may have written
     }
     tablet.requests.pop_front();
-    tell(from, HandedBack{ask.number, result});
+    tell(from, ForwardedReply{ask.number, result});
   }
 }
 
@@ -306,7 +306,8 @@ void TabletNode::handle(Place, const Appended& appended) {
   const auto [from, ask] = tablet.requests.front();
   if (ask.number != appended.number) return;
   tablet.requests.pop_front();
-  tell(from, HandedBack{ask.number, Value(carry_out(tablet.registers, ask.body))});
+  tell(from,
+       ForwardedReply{ask.number, Value(execute_register_request(tablet.registers, ask.body))});
   go_on(appended.epoch);
 }
 
@@ -328,7 +329,7 @@ void TabletNode::on_safe(const Record& record, Place asked_by) {
     return;
   }
   const auto& append = std::get<Append>(record);
-  carry_out(log_, append.body);
+  execute_register_request(log_, append.body);
   writes_[append.number] = true;
   tell(asked_by, Appended{append.epoch, append.number});
 }

@@ -48,7 +48,7 @@ struct Vote {  // also its record
       std::tuple(field("ballot", &Vote::ballot), field("proof_round", &Vote::proof_round));
   bool is_sound() const { return ballot.step <= precommit; }
 };
-using PeerMessage = std::variant<HandedOn, Proposal, Vote, Behind, Decisions>;
+using PeerMessage = std::variant<ForwardedRequest, Proposal, Vote, CatchUpRequest, Decisions>;
 using Record = std::variant<Proposal, Vote, Votes, Decisions>;  // Votes: the newest proof
 
 class TendermintNode final : public WriteAheadNode<TendermintNode, PeerMessage, Record> {
@@ -83,10 +83,10 @@ class TendermintNode final : public WriteAheadNode<TendermintNode, PeerMessage, 
   void on_start(const Start& start);
   void on_request(const Message& request);
   void on_timer(TimerId timer);
-  void handle(Place from, const HandedOn& request);
+  void handle(Place from, const ForwardedRequest& request);
   void handle(Place from, const Proposal& proposal);
   void handle(Place from, const Vote& vote);
-  void handle(Place from, const Behind& behind);
+  void handle(Place from, const CatchUpRequest& behind);
   void handle(Place from, const Decisions& decisions);
   void apply(const Proposal& proposal);
   void apply(const Vote& vote);
@@ -125,9 +125,7 @@ class TendermintNode final : public WriteAheadNode<TendermintNode, PeerMessage, 
   Height open_;
 };
 
-namespace {
-
-}  // namespace
+namespace {}  // namespace
 
 std::string TendermintNode::describe() const {
   return fmt::format("height {}, round {}, locked in {}", ledger_.height(), open_.round.number,
@@ -153,20 +151,20 @@ std::int64_t TendermintNode::max_wait() const {
 }
 
 void TendermintNode::on_request(const Message& request) {
-  const RegisterProblem problem = problem_of_register_request(request.body);
+  const RegisterProblem problem = validate_register_request(request.body);
   if (!problem.text.empty()) return refuse(request, problem.code, problem.text);
-  post_to_all(ledger_.hand_on(request, now()));
+  post_to_all(ledger_.register_request(request, now()));
 }
 
-void TendermintNode::handle(Place, const HandedOn& request) {
-  ledger_.offer(request, now());
+void TendermintNode::handle(Place, const ForwardedRequest& request) {
+  ledger_.add_pending(request, now());
   go_on();
 }
 
 // --- rounds ---
 
 bool TendermintNode::is_open(Place from, std::int64_t height) {
-  if (height > ledger_.height()) post(from, Behind{ledger_.height()});
+  if (height > ledger_.height()) post(from, CatchUpRequest{ledger_.height()});
   if (height != ledger_.height()) return false;
   open_.is_wanted = true;
   return true;
@@ -186,7 +184,7 @@ void TendermintNode::handle(Place from, const Vote& vote) {
   votes.voters[from] = 1;
   if (decides(votes)) return decide(votes);
   const bool is_newer = !open_.proof || open_.proof->ballot.round < ballot.round;
-  if (ballot.step == prevote && ballot.block && is_quorum(votes) && is_newer) keep(votes);
+  if (ballot.step == prevote && ballot.block && is_quorum(votes) && is_newer) log_and_apply(votes);
   go_on();
 }
 
@@ -240,7 +238,7 @@ void TendermintNode::propose() {
   }
   if (proposal.proof) proposal.ballot.block = proposal.proof->ballot.block;
   if (!is(config_.equivocates)) {
-    keep(proposal, !bugs_.has(Bug::tendermint_votes_volatile));
+    log_and_apply(proposal, !bugs_.has(Bug::tendermint_votes_volatile));
     return post_to_all(std::move(proposal));
   }
   for (Place node = 0; node < cluster_size(); ++node) {  // and votes for what each one got
@@ -278,12 +276,12 @@ void TendermintNode::answer_prevotes() {
 
 void TendermintNode::cast(std::int64_t step, std::optional<Block> block, std::int64_t proof_round) {
   const Vote vote{{ledger_.height(), open_.round.number, step, std::move(block)}, proof_round};
-  keep(vote, !bugs_.has(Bug::tendermint_votes_volatile));
+  log_and_apply(vote, !bugs_.has(Bug::tendermint_votes_volatile));
   if (!lies()) {
-    announce(step == prevote ? "tendermint.prevote" : "tendermint.precommit",
-             {{"block", hash_of(vote.ballot.block)},
-              {"height", ledger_.height()},
-              {"round", vote.ballot.round}});
+    trace_when_durable(step == prevote ? "tendermint.prevote" : "tendermint.precommit",
+                       {{"block", hash_of(vote.ballot.block)},
+                        {"height", ledger_.height()},
+                        {"round", vote.ballot.round}});
   }
   if (!is(config_.silent)) post_to_all(vote);
 }
@@ -319,7 +317,7 @@ bool TendermintNode::decides(const Votes& votes) const {
 }
 
 void TendermintNode::decide(const Votes& quorum) {
-  keep(Decisions{{quorum}});
+  log_and_apply(Decisions{{quorum}});
   for (const TimerId timer : {no_proposal, no_proof, no_decision}) cancel_timer(timer);
   open_.pauses = true;
   set_timer(pause_over, config_.pause_ms);
@@ -328,8 +326,8 @@ void TendermintNode::decide(const Votes& quorum) {
 void TendermintNode::apply(const Decisions& decisions) {
   for (const Votes& quorum : decisions.quorums) {
     if (!lies()) {
-      announce("tendermint.decide",
-               {{"block", hash_of(quorum.ballot.block)}, {"height", ledger_.height()}});
+      trace_when_durable("tendermint.decide",
+                         {{"block", hash_of(quorum.ballot.block)}, {"height", ledger_.height()}});
     }
     for (auto& [client, body] : ledger_.append(quorum)) reply(client, std::move(body));
   }
@@ -338,11 +336,11 @@ void TendermintNode::apply(const Decisions& decisions) {
 
 void TendermintNode::say_again() {
   set_timer(again, config_.again_ms);
-  for (const Message& client : ledger_.give_up(now())) {
-    decline(client, ErrorCode::timeout, "no block with the request was decided in time");
+  for (const Message& client : ledger_.expire_requests(now())) {
+    reply_error(client, ErrorCode::timeout, "no block with the request was decided in time");
   }
   if (!open_.is_wanted || !std::exchange(open_.is_slow, true)) return;
-  post_to_all(Behind{ledger_.height()});
+  post_to_all(CatchUpRequest{ledger_.height()});
   if (is(config_.silent)) return;
   if (open_.own && open_.own->ballot.round == open_.round.number) post_to_all(*open_.own);
   const auto end = open_.cast.end();
@@ -351,7 +349,7 @@ void TendermintNode::say_again() {
   }
 }
 
-void TendermintNode::handle(Place from, const Behind& behind) {
+void TendermintNode::handle(Place from, const CatchUpRequest& behind) {
   if (behind.number == 0) return;
   if (behind.number < ledger_.height()) post(from, ledger_.decisions_from(behind.number));
   if (is_open(from, behind.number)) go_on();

@@ -141,8 +141,8 @@ void expect_read_as_declared(const Key& table, const KeyReaders& readers,
       EXPECT_TRUE(refuses(key.min - 1)) << key.name;
       EXPECT_TRUE(key.max == INT64_MAX || refuses(key.max + 1)) << key.name;
     }
-    if (!key.fallback.is_nil()) {
-      EXPECT_FALSE(refuses(key.fallback)) << key.name;
+    if (!key.default_value.is_nil()) {
+      EXPECT_FALSE(refuses(key.default_value)) << key.name;
     }
   }
 }

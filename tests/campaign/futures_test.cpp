@@ -49,13 +49,13 @@ TEST(Futures, the_last_fault_that_was_needed_makes_it_too_late_and_all_needed_on
     const InventedRun run(seed);
     const TurningPoint point = turning_point(run.past, run.try_branch(), {});
     const Time last = milliseconds(*run.needed.rbegin());
-    EXPECT_GT(point.too_late, last) << "seed " << seed;
-    EXPECT_LE(point.too_late, last + milliseconds(10)) << "seed " << seed;
+    EXPECT_GT(point.inevitable_from, last) << "seed " << seed;
+    EXPECT_LE(point.inevitable_from, last + milliseconds(10)) << "seed " << seed;
     std::set<std::int64_t> named;
     for (const DecidingFault& fault : point.faults) {
-      named.insert(run.past.steps[fault.place].integer("at_ms", 0, 0, 99'999));
+      named.insert(run.past.steps[fault.fault_index].integer("at_ms", 0, 0, 99'999));
       EXPECT_EQ(fault.without.failed, 0);
-      EXPECT_TRUE(fault.with.is_all());
+      EXPECT_TRUE(fault.with.all_failed());
     }
     EXPECT_EQ(named, run.needed) << "seed " << seed;
   }
@@ -65,16 +65,18 @@ TEST(Futures, what_needs_no_fault_and_what_does_not_come_back_are_told) {
   const InventedRun run(1);
   const auto always = [](const RunBranch&) -> std::optional<bool> { return true; };
   const TurningPoint sure = turning_point(run.past, always, {});
-  EXPECT_EQ(sure.too_late, run.past.begun);
-  EXPECT_TRUE(
-      sentences(sure, run.past, "linearizable").front().starts_with("The failure needs no fault"));
+  EXPECT_EQ(sure.inevitable_from, run.past.begun);
+  EXPECT_TRUE(describe_turning_point(sure, run.past, "linearizable")
+                  .front()
+                  .starts_with("The failure needs no fault"));
   const auto by_chance = [](const RunBranch& future) -> std::optional<bool> {
     return future.seed % 2 == 0;
   };
   const TurningPoint unsure = turning_point(run.past, by_chance, {});
   EXPECT_EQ(to_string(unsure.at_end), "5 of 10");
-  EXPECT_TRUE(
-      sentences(unsure, run.past, "linearizable").front().starts_with("The cause is unknown"));
+  EXPECT_TRUE(describe_turning_point(unsure, run.past, "linearizable")
+                  .front()
+                  .starts_with("The cause is unknown"));
 }
 
 TEST(Futures, one_fault_that_decides_at_once_takes_few_futures) {
@@ -85,7 +87,7 @@ TEST(Futures, one_fault_that_decides_at_once_takes_few_futures) {
   const TurningPoint point = turning_point(run.past, run.try_branch(), options);
   EXPECT_EQ(to_string(point.at_end), "10 of 10");
   EXPECT_EQ(to_string(point.at_before), "0 of 10");
-  EXPECT_LE(point.futures, 36);
+  EXPECT_LE(point.branches_run, 36);
 }
 
 // One more future in ten fails with every second, so the first of them misleads.
@@ -98,8 +100,8 @@ TEST(Futures, a_border_that_is_a_matter_of_chance_is_where_all_futures_fail) {
     BranchOptions options;
     options.threads = threads;
     const TurningPoint point = turning_point(run.past, by_and_by, options);
-    EXPECT_GT(point.too_late, seconds(10));
-    EXPECT_LE(point.too_late, milliseconds(10'010));
+    EXPECT_GT(point.inevitable_from, seconds(10));
+    EXPECT_LE(point.inevitable_from, milliseconds(10'010));
     EXPECT_EQ(to_string(point.at_before), "9 of 10");
   }
 }
@@ -136,11 +138,11 @@ TEST(Futures, a_simulated_run_is_the_same_up_to_its_branch_and_another_one_after
 
 TEST(Futures, the_fault_comes_first_and_a_moment_is_named_only_where_the_share_jumps) {
   const InventedRun run(1);
-  const auto report = [&](Share before, Share after) {
-    const TurningPoint point{seconds(3), seconds(2), after, before, {{1, {0, after.of}, after}}};
-    return sentences(point, run.past, "linearizable");
+  const auto report = [&](BranchFailures before, BranchFailures after) {
+    const TurningPoint point{seconds(3), seconds(2), after, before, {{1, {0, after.total}, after}}};
+    return describe_turning_point(point, run.past, "linearizable");
   };
-  const auto names_moment = [&](Share before, Share after) {
+  const auto names_moment = [&](BranchFailures before, BranchFailures after) {
     return report(before, after).back().starts_with("From 3.000 s on the failure was very likely");
   };
   EXPECT_TRUE(report({0, 10}, {10, 10}).front().starts_with("The failure depends on fault 2"));

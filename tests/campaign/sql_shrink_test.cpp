@@ -13,12 +13,12 @@ namespace {
 
 // Concurrent transactions all read the initial state if one of them appends to key 1 and does
 // nothing else. Otherwise they run one after the other.
-SqlPlay play_with_bystander_bug(const SqlSchedule& schedule, bool is_buggy) {
+SqlReplayResult play_with_bystander_bug(const SqlSchedule& schedule, bool is_buggy) {
   using Role = ScheduledTransaction::Role;
   const bool has_bystander = std::ranges::any_of(schedule.transactions, [](const auto& each) {
     return each.steps.size() == 1 && each.steps[0].access == Value::list({"append", 1, 9});
   });
-  SqlPlay play;
+  SqlReplayResult play;
   play.is_complete = true;
   std::map<Value, Value::List> lists;
   std::vector<Event> completions;

@@ -187,14 +187,14 @@ TEST_F(ToySuite, checks_a_cell_that_a_signal_cuts_short) {
     std::raise(SIGTERM);  // in the copy of this process that runs the cell
     cancellation.is_requested();
   };
-  EXPECT_EQ(run_cells({4}).finished().at("4").standing, Standing::anomaly);
+  EXPECT_EQ(run_cells({4}).finished().at("4").status, CellStatus::anomaly);
 }
 
 TEST_F(ToySuite, keeps_the_run_that_fails) {
   const SuiteFolder folder = run_cells({3, 4});
   EXPECT_EQ(folder.finished().at("3").verdict, Validity::valid);
   const CellResult& failed = folder.finished().at("4");
-  EXPECT_EQ(failed.standing, Standing::anomaly);
+  EXPECT_EQ(failed.status, CellStatus::anomaly);
   EXPECT_EQ(failed.backend, "toy");
   EXPECT_TRUE(std::filesystem::exists(folder.path() / failed.page)) << failed.page;
 }

@@ -29,7 +29,7 @@ TEST(UnknownRuns, a_run_showed_too_little_only_if_nothing_else_is_in_doubt) {
   const auto is_weak = [](const std::vector<WhyUnknown>& causes) {
     std::vector<Verdict> verdicts(causes.size());
     for (std::size_t i = 0; i < causes.size(); ++i) add_doubt(verdicts[i], causes[i], "reason");
-    return showed_too_little(verdicts);
+    return lacks_evidence(verdicts);
   };
   EXPECT_FALSE(is_weak({}));
   EXPECT_TRUE(is_weak({{UnknownCause::fault_without_effect}, {UnknownCause::too_few_changes}}));

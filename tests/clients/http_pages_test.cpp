@@ -6,7 +6,7 @@ namespace faultrig::live {
 namespace {
 
 std::string page_after(const std::string& link, const std::string& body = "[]") {
-  HttpAnswer answer{200, body, ""};
+  HttpResponse answer{200, body, ""};
   answer.link = link;
   return next_page_of(answer, "/v1/orders?page=1");
 }

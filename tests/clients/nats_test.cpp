@@ -65,7 +65,7 @@ TEST(NatsReader, refuses_what_is_no_message) {
   for (const char* text : {"\r\n", "MSG a 1\r\n", "MSG a 1 x\r\n", "HMSG a 1 9 2\r\n"}) {
     NatsReader reader;
     reader.feed(text);
-    EXPECT_THROW(reader.next(), StrangeAnswer) << text;
+    EXPECT_THROW(reader.next(), ProtocolError) << text;
   }
 }
 

@@ -22,12 +22,12 @@ const Value write_seven = Value::map({{"type", "write"}, {"key", 1}, {"value", 7
 TEST(Outcomes, have_a_source_and_no_row_that_is_never_read) {
   for (const OutcomeTable table : {http_outcomes(), etcd_outcomes(), redis_outcomes(),
                                    postgres_outcomes(), mysql_outcomes(), nats_outcomes()}) {
-    const Outcomes outcomes(table, Options());
+    const ResponseClassifier outcomes(table, Options());
     for (const OutcomeRow& row : table) {
       EXPECT_FALSE(row.source.empty()) << row.code;
-      EXPECT_EQ(outcomes.of({row.code}), row.meaning) << row.code;
+      EXPECT_EQ(outcomes.classify({row.code}), row.meaning) << row.code;
     }
-    EXPECT_EQ(outcomes.of({"what nobody has written down"}), Meaning::unknown);
+    EXPECT_EQ(outcomes.classify({"what nobody has written down"}), ResponseClass::unknown);
   }
 }
 
@@ -36,21 +36,21 @@ TEST(Outcomes, are_what_a_manifest_knows_better) {
   options.set("refusals", Value::list({503, "57P01"}));
   options.set("unknown", Value::list({"4xx"}));
   options.set("done", Value::list({303}));
-  const Outcomes outcomes(http_outcomes(), options);
-  EXPECT_EQ(outcomes.of({"503"}), Meaning::refused);
-  EXPECT_EQ(outcomes.of({"502"}), Meaning::unknown);
-  EXPECT_EQ(outcomes.of({"57P01"}), Meaning::refused);
-  EXPECT_EQ(outcomes.of({"409"}), Meaning::unknown);
-  EXPECT_EQ(outcomes.of({"303"}), Meaning::done);
+  const ResponseClassifier outcomes(http_outcomes(), options);
+  EXPECT_EQ(outcomes.classify({"503"}), ResponseClass::refused);
+  EXPECT_EQ(outcomes.classify({"502"}), ResponseClass::unknown);
+  EXPECT_EQ(outcomes.classify({"57P01"}), ResponseClass::refused);
+  EXPECT_EQ(outcomes.classify({"409"}), ResponseClass::unknown);
+  EXPECT_EQ(outcomes.classify({"303"}), ResponseClass::done);
   options.set("done", Value::list({503}));
-  EXPECT_THROW(Outcomes(http_outcomes(), options), UsageError) << "one code in two lists";
+  EXPECT_THROW(ResponseClassifier(http_outcomes(), options), UsageError) << "one code in two lists";
   options.set("done", 303);
-  EXPECT_THROW(Outcomes(http_outcomes(), options), UsageError) << "no list";
+  EXPECT_THROW(ResponseClassifier(http_outcomes(), options), UsageError) << "no list";
 }
 
 // -1: done; else the code of the error.
-std::int64_t expected_code(Meaning meaning) {
-  return meaning == Meaning::done ? -1 : static_cast<std::int64_t>(error_of(meaning));
+std::int64_t expected_code(ResponseClass meaning) {
+  return meaning == ResponseClass::done ? -1 : static_cast<std::int64_t>(error_of(meaning));
 }
 
 TEST(HttpOutcomes, are_those_of_the_table_for_every_status) {
@@ -67,13 +67,13 @@ TEST(HttpOutcomes, are_those_of_the_table_for_every_status) {
   ClientSettings settings = settings_for(server);
   settings.options.set("write", "PUT /{key} {value}");
   AskingClient client(http_client(settings), server);
-  const Outcomes outcomes(http_outcomes(), Options());
+  const ResponseClassifier outcomes(http_outcomes(), Options());
   // The book does not say of these that nothing happened.
   const std::set<int> open = {202, 300, 301, 302, 303, 304, 307, 308, 408,
                               429, 499, 500, 501, 502, 503, 504, 599};
   for (const int status : statuses) {
     const std::string told = client.told(write_seven);
-    EXPECT_EQ(parse_code(told), expected_code(outcomes.of({std::to_string(status)}))) << told;
+    EXPECT_EQ(parse_code(told), expected_code(outcomes.classify({std::to_string(status)}))) << told;
     if (open.contains(status)) {
       EXPECT_EQ(parse_code(told), 13) << told;
     }

@@ -37,14 +37,14 @@ class RoleSession final : public SqlSession {
   }
   boost::asio::awaitable<SqlRows> run(std::string statement) override {
     if (statement.starts_with("INSERT")) servers_.writes.push_back(node_ + ": " + statement);
-    const bool is_no = statement == standby_question() && servers_.roles.at(node_) == "primary";
+    const bool is_no = statement == standby_query() && servers_.roles.at(node_) == "primary";
     SqlRows told;
     told.rows.emplace_back(1, is_no ? "0" : "1");
     co_return told;
   }
   void close() override { node_.clear(); }
   std::string quoted(std::string_view text) override { return std::string(text); }
-  std::string standby_question() override { return "STANDBY?"; }
+  std::string standby_query() override { return "STANDBY?"; }
   std::string generated_key() override { return "KEY"; }
   std::string upsert(const std::string&, const std::string&, const std::string&) override {
     return "";
@@ -64,7 +64,7 @@ TEST(SqlPrimary, is_sought_node_by_node_and_again_after_a_failover) {
   settings.options.set("primary", true);
   AskingClient client(
       sql_client(settings, SqlDialect::postgres,
-                 [&](const ClientPlace&) { return std::make_unique<RoleSession>(servers); }),
+                 [&](const ClientContext&) { return std::make_unique<RoleSession>(servers); }),
       servers);
   const auto add = [&] {
     const std::string told = client.told(add_five);

@@ -285,7 +285,7 @@ TEST(RedisClient, goes_where_a_cluster_has_moved_its_keys_but_not_to_strangers) 
   ClientSettings settings = settings_for(server);
   settings.options.set("cluster", true);
   settings.nodes = {"n4"};
-  settings.runs_already = true;
+  settings.is_existing_cluster = true;
   AskingClient client(redis_client(settings), server);
   EXPECT_EQ(parse_code(client.told(write_three)), 14) << "it is not sent again";
   EXPECT_EQ(client.told(write_three), R"({"type":"write_ok"})");
@@ -306,7 +306,7 @@ TEST(RedisClient, fails_one_request_that_is_sent_to_the_old_address_of_a_replace
   ClientSettings settings = settings_for(server);
   settings.options.set("cluster", true);
   settings.nodes = {"n1"};
-  settings.runs_already = true;
+  settings.is_existing_cluster = true;
   AskingClient client(redis_client(settings), server);
   EXPECT_EQ(parse_code(client.told(write_three)), 14);
   EXPECT_NE(client.told(write_three).find("no node is at 127.0.0.2"), std::string::npos);

@@ -40,17 +40,18 @@ TEST(RawRequests, paths_and_queries_are_encoded) {
 
 TEST(Answers, a_path_picks_from_lists) {
   const Value body = parse_json(R"({"all":[{"id":1},{"id":2}],"none":null})");
-  EXPECT_EQ(pick(body, "all.*.id"), Value::list({1, 2}));
-  EXPECT_EQ(pick(body, "all.1.id"), Value(2));
-  EXPECT_EQ(pick(body, "none.*.id"), Value::list({}));
-  EXPECT_EQ(pick(body, "all.*.name"), std::nullopt);
-  EXPECT_EQ(pick(body, "all.2"), std::nullopt);
+  EXPECT_EQ(value_at_json_path(body, "all.*.id"), Value::list({1, 2}));
+  EXPECT_EQ(value_at_json_path(body, "all.1.id"), Value(2));
+  EXPECT_EQ(value_at_json_path(body, "none.*.id"), Value::list({}));
+  EXPECT_EQ(value_at_json_path(body, "all.*.name"), std::nullopt);
+  EXPECT_EQ(value_at_json_path(body, "all.2"), std::nullopt);
 }
 
 TEST(Answers, a_path_continues_into_json_that_is_stored_as_text) {
-  EXPECT_EQ(pick(Value::list({R"({"id":1})", R"({"id":2})"}), "*.id"), Value::list({1, 2}));
-  EXPECT_EQ(pick(Value::list({"id"}), "*.id"), std::nullopt);
-  EXPECT_EQ(pick(Value("null"), "*"), std::nullopt);
+  EXPECT_EQ(value_at_json_path(Value::list({R"({"id":1})", R"({"id":2})"}), "*.id"),
+            Value::list({1, 2}));
+  EXPECT_EQ(value_at_json_path(Value::list({"id"}), "*.id"), std::nullopt);
+  EXPECT_EQ(value_at_json_path(Value("null"), "*"), std::nullopt);
 }
 
 }  // namespace

@@ -48,7 +48,7 @@ class SaidSession final : public SqlSession {
   }
   void close() override { never_.cancel(); }
   std::string quoted(std::string_view text) override { return "'" + std::string(text) + "'"; }
-  std::string standby_question() override { return "STANDBY?"; }
+  std::string standby_query() override { return "STANDBY?"; }
   std::string generated_key() override { return "KEY"; }
   std::string upsert(const std::string&, const std::string& key,
                      const std::string& value) override {
@@ -72,7 +72,7 @@ struct Nowhere : ClientNetwork {
 
 ClientMaker client_of(Said& said, const std::string& workload, ClientSettings settings = {}) {
   settings.workload = workload;
-  return sql_client(settings, SqlDialect::postgres, [&](const ClientPlace& place) {
+  return sql_client(settings, SqlDialect::postgres, [&](const ClientContext& place) {
     return std::make_unique<SaidSession>(said, place.loop);
   });
 }

@@ -29,7 +29,7 @@ std::vector<ToldError> errors_in(OutcomeTable table) {
   for (const OutcomeRow& row : table) {
     std::string code(row.code);
     std::ranges::replace(code, 'x', '9');
-    const bool is_open = row.meaning == Meaning::unknown;
+    const bool is_open = row.meaning == ResponseClass::unknown;
     errors.push_back(
         {code, is_open ? "broken" : fmt::format("{}", static_cast<int>(error_of(row.meaning)))});
   }

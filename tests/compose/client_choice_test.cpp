@@ -21,12 +21,12 @@ testing::AssertionResult has(const std::string& text, const std::string& part) {
 class Choice : public testing::Test {
  protected:
   // A node that has been listening for a while, if it has a port, and is connected to the first.
-  NodeFindings& add(const std::string& name, const std::string& process, std::uint16_t port = 0,
+  ObservedNode& add(const std::string& name, const std::string& process, std::uint16_t port = 0,
                     const std::string& protocol = "") {
     ServicePlan& service = plans_.emplace_back();
     service.name = name;
     service.image = "patroni";
-    NodeFindings& node = nodes.emplace_back(NodeFindings{name, &service});
+    ObservedNode& node = nodes.emplace_back(ObservedNode{name, &service});
     node.view.processes = {process};
     node.view.peers[nodes.front().name];
     node.unchanged_for = quiet_period;
@@ -36,7 +36,7 @@ class Choice : public testing::Test {
     node.endpoints.back().protocol = protocol;
     return node;
   }
-  std::string outcome(Waiting waiting = Waiting::for_everything) const {
+  std::string outcome(ServiceWaitPolicy waiting = ServiceWaitPolicy::for_everything) const {
     try {
       const auto result = choose_clients(nodes, wish, waiting);
       if (const auto* const choice = std::get_if<ClientChoice>(&result)) return choice->description;
@@ -46,10 +46,10 @@ class Choice : public testing::Test {
     }
   }
   ClientChoice choice() const {
-    return std::get<ClientChoice>(choose_clients(nodes, wish, Waiting::for_everything));
+    return std::get<ClientChoice>(choose_clients(nodes, wish, ServiceWaitPolicy::for_everything));
   }
 
-  std::vector<NodeFindings> nodes;
+  std::vector<ObservedNode> nodes;
   ClientPreference wish{"compose.yaml", {}, {"etcd", "mysql", "nats", "postgres", "redis"}, {}};
 
  private:
@@ -75,10 +75,10 @@ TEST_F(Choice, patroni_is_awaited_and_neither_its_etcd_nor_its_proxy_is_used) {
   add("lb", "/usr/sbin/haproxy -f x", 5000, "postgres");
   EXPECT_EQ(outcome(), "clients speak postgres to p1:5432, p2:5433, and not to etcd1, lb");
   EXPECT_EQ(choice().leader, LeaderEvidence::acknowledgments);
-  wish.ask = {"lb"};
+  wish.target_services = {"lb"};
   EXPECT_EQ(outcome(), "clients speak postgres to lb:5000, and not to p1, p2, etcd1");
   EXPECT_EQ(choice().leader, LeaderEvidence::log) << "a proxy is not the leader";
-  wish.ask = {};
+  wish.target_services = {};
   wish.protocols = {"etcd"};
   EXPECT_EQ(choice().protocol, "etcd");
   EXPECT_EQ(choice().leader, LeaderEvidence::log) << "every member acknowledges writes";
@@ -94,15 +94,16 @@ TEST_F(Choice, servers_that_are_not_one_cluster_are_never_compared) {
   add("a", "mysqld", 3306, "mysql");
   add("b", "mysqld", 3306, "mysql").view.peers.clear();
   EXPECT_EQ(outcome(), "waits for b");
-  EXPECT_TRUE(has(outcome(Waiting::for_required), "x-faultrig:\n  ask: [a]\n  # or ask: [b]"));
-  wish.ask = {"a", "b"};
+  EXPECT_TRUE(
+      has(outcome(ServiceWaitPolicy::for_required), "x-faultrig:\n  ask: [a]\n  # or ask: [b]"));
+  wish.target_services = {"a", "b"};
   EXPECT_EQ(outcome(), "clients speak mysql to a:3306, b:3306");
 }
 
 TEST_F(Choice, a_coordinator_and_its_worker_are_not_replicas) {
   add("coordinator", "postgres: checkpointer", 5432, "postgres");
   add("worker", "postgres: checkpointer", 5432, "postgres");
-  EXPECT_TRUE(has(outcome(Waiting::for_required), "ask: [coordinator]"));
+  EXPECT_TRUE(has(outcome(ServiceWaitPolicy::for_required), "ask: [coordinator]"));
 }
 
 TEST_F(Choice, a_missing_password_is_asked_for_and_a_given_one_is_kept) {

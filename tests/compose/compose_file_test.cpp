@@ -79,7 +79,7 @@ void tell_service(const ServicePlan& plan, Facts& facts) {
          fmt::format("{} each {} ms, {} ms{}", fmt::join(check.command, "|"), check.timeout.count(),
                      check.healthy_within.count(), check.is_off ? ", off" : ""));
   }
-  for (const ServiceNeed& need : plan.needs) {
+  for (const ServiceDependency& need : plan.needs) {
     constexpr const char* states[] = {"started", "healthy", "completed"};
     tell("needs", fmt::format("{} {}", need.service, states[static_cast<int>(need.state)]));
   }
@@ -257,7 +257,7 @@ TEST(compose_file, what_would_grow_without_end_is_refused) {
   std::set<std::string> unset;
   std::string deep;
   for (int i = 0; i < 10'000; ++i) deep += "${A:-";
-  EXPECT_THROW(with_variables(deep + std::string(10'000, '}'), variable, unset), UsageError);
+  EXPECT_THROW(expand_variables(deep + std::string(10'000, '}'), variable, unset), UsageError);
 }
 
 TEST(compose_file, many_variables_are_read_and_too_many_services_are_refused) {
@@ -295,11 +295,11 @@ TEST(compose_file, variables_are_those_of_docker_compose) {
                                                       {"$(a) $1 $", "$(a) $1 $"}};
   for (const auto& [text, value] : said) {
     std::set<std::string> unset;
-    EXPECT_EQ(with_variables(text, variable, unset), value) << text;
+    EXPECT_EQ(expand_variables(text, variable, unset), value) << text;
   }
   std::set<std::string> unset;
   for (const char* text : {"${", "${}", "${A!b}", "${1}", "${NONE?why}", "${EMPTY:?why}"}) {
-    EXPECT_THROW(with_variables(text, variable, unset), UsageError) << text;
+    EXPECT_THROW(expand_variables(text, variable, unset), UsageError) << text;
   }
 }
 

@@ -52,7 +52,7 @@ TEST(TraceCutter, leaves_whole_lines_with_their_times) {
   std::filesystem::create_directories(scratch.path() / "nodes/n1");
   const std::filesystem::path file = scratch.path() / "nodes/n1/trace.jsonl";
   LineFile trace(file), times(scratch.path() / log_times_file);
-  TraceCutter cutter(scratch.path());
+  TraceTrimmer cutter(scratch.path());
   for (std::int64_t second = 1; second <= 9; ++second) {
     trace.append(std::to_string(second));
     times.append(to_json(Value::map({{"time", second * 1'000'000'000},
@@ -65,7 +65,7 @@ TEST(TraceCutter, leaves_whole_lines_with_their_times) {
   }
   cutter.close(std::chrono::seconds(6));
   std::vector<std::string> lines;
-  each_line(logs_of_run(scratch.path()).at(0), 0, [&](std::string_view line, Time at) {
+  for_each_log_line(logs_of_run(scratch.path()).at(0), 0, [&](std::string_view line, Time at) {
     lines.emplace_back(line);
     EXPECT_EQ(line, std::to_string(at / std::chrono::seconds(1)));
   });

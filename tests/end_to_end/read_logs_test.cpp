@@ -61,11 +61,11 @@ TEST(NodeLogs, TraceLinesThatAreNoObjectsAreShownAsTheyAreAndNamed) {
   ASSERT_EQ(logs.lines.size(), 9u);
   EXPECT_EQ(logs.lines[0].text, "null");
   EXPECT_EQ(logs.lines[4].text, "[{\"event\":1}]");
-  EXPECT_EQ(strange_trace_lines(folder.path, "n1"),
+  EXPECT_EQ(malformed_trace_warning(folder.path, "n1"),
             "6 lines of n1's trace are not JSON objects and were skipped, starting with: null");
   folder.write("nodes/n1/trace.jsonl", "{\"event\":\"a\"}\n{\"eve");
-  EXPECT_EQ(strange_trace_lines(folder.path, "n1"), "") << "torn by a kill";
-  EXPECT_EQ(strange_trace_lines(folder.path, "n2"), "");
+  EXPECT_EQ(malformed_trace_warning(folder.path, "n1"), "") << "torn by a kill";
+  EXPECT_EQ(malformed_trace_warning(folder.path, "n2"), "");
 }
 
 TEST(NodeLogs, WhatIsTracedAllTheTimeGivesWay) {
@@ -164,7 +164,7 @@ TEST(CapturedMessages, AreLateByWhatTheFastestRequestSays) {
   }
   MessageLog log(Time(1'000));
   const auto send = [&](const char* from, std::int64_t at) {
-    SeenMessage message;
+    LoggedMessage message;
     message.from = from;
     message.sent = Time(at);
     log.sent(message);
@@ -173,8 +173,8 @@ TEST(CapturedMessages, AreLateByWhatTheFastestRequestSays) {
   send("n1", 16);
   send("c2", 24);
   send("c1", 37);
-  EXPECT_EQ(lateness_of(log, operations), Time(4));
-  EXPECT_EQ(lateness_of(log, {}), Time(0));
+  EXPECT_EQ(capture_time_offset(log, operations), Time(4));
+  EXPECT_EQ(capture_time_offset(log, {}), Time(0));
 }
 
 TEST(NodeLogs, TimesOfFoldersOutsideAreNotFollowed) {

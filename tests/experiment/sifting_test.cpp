@@ -49,11 +49,11 @@ struct SiftedRun {
 SiftedRun sifted_on_the_way(const std::vector<Event>& events, Time until, const RunPlan& plan) {
   const Workload workload = make_workload(plan);
   SiftedRun run;
-  Sifted sifted;
+  PruneResult sifted;
   Time last{};
   for (const Event& event : events) {
     if (event.time >= last + kept_time && event.time < until) {
-      sifted = sift(sifted.text, workload, std::exchange(last, event.time), {});
+      sifted = check_and_prune(sifted.text, workload, std::exchange(last, event.time), {});
       run.dropped += sifted.dropped;
       run.has_ended_early = !sifted.anomaly.empty();
       if (run.has_ended_early) return run;
@@ -133,12 +133,12 @@ class QueueText {
   }
   QueueText& put(int value) { return add("enqueue", value, value); }
   QueueText& take(const Value& value) { return add("dequeue", Value(), value); }
-  const Sifted& sift_by(const Workload& workload) {
-    return sifted_ = sift(sifted_.text, workload, now_ + kept_time, {});
+  const PruneResult& sift_by(const Workload& workload) {
+    return sifted_ = check_and_prune(sifted_.text, workload, now_ + kept_time, {});
   }
 
  private:
-  Sifted sifted_;
+  PruneResult sifted_;
   Time now_{};
 };
 
@@ -197,7 +197,7 @@ TEST(SiftedQueue, keeps_what_surrounds_a_missing_value_and_waits_for_it) {
     queue.put(value);
     if (value != 5) queue.take(value);
   }
-  const Sifted sifted = queue.take(Value()).sift_by(workload);
+  const PruneResult sifted = queue.take(Value()).sift_by(workload);
   EXPECT_EQ(sifted.anomaly, "");
   EXPECT_EQ(validity_of(sifted.text, workload), Validity::invalid);
   for (int value = 1; value <= 8; ++value) {
@@ -210,17 +210,17 @@ TEST(SiftedQueue, keeps_what_surrounds_a_missing_value_and_waits_for_it) {
 
 TEST(KeepLast, warns_of_a_set_that_outgrows_memory_and_names_a_rate_that_does_not) {
   RunPlan plan = long_plan("raft_kv", "set");
-  EXPECT_EQ(why_too_long(plan), "");
+  EXPECT_EQ(long_history_warning(plan), "");
   plan.duration = std::chrono::hours(24);
-  const std::string why = why_too_long(plan);
+  const std::string why = long_history_warning(plan);
   const std::size_t rate = why.find("--rate ");
   ASSERT_NE(rate, std::string::npos) << why;
   plan.rate = std::stoi(why.substr(rate + 7));
-  EXPECT_EQ(why_too_long(plan), "");
+  EXPECT_EQ(long_history_warning(plan), "");
   plan.rate *= 2;
-  EXPECT_NE(why_too_long(plan), "");
+  EXPECT_NE(long_history_warning(plan), "");
   plan.workload = "register";
-  EXPECT_EQ(why_too_long(plan), "");
+  EXPECT_EQ(long_history_warning(plan), "");
 }
 
 TEST(KeepLast, is_refused_where_something_needs_the_whole_history) {
@@ -229,7 +229,7 @@ TEST(KeepLast, is_refused_where_something_needs_the_whole_history) {
     plan.backend = "local";
     change(plan);
     try {
-      refuse_what_needs_everything(plan, make_workload(plan));
+      validate_keep_last(plan, make_workload(plan));
     } catch (const UsageError& error) {
       return error.what();
     }

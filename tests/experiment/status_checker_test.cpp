@@ -260,7 +260,7 @@ TEST(RoleProposals, are_made_of_the_words_in_the_logs) {
   std::map<std::string, std::string> patterns;
   for (const RoleProposal& proposal : propose_roles(manifest_with_roles(""), logs)) {
     patterns[proposal.key] = proposal.pattern;
-    EXPECT_TRUE(LogExpression(proposal.pattern).is_in(proposal.example)) << proposal.pattern;
+    EXPECT_TRUE(LogExpression(proposal.pattern).matches_line(proposal.example)) << proposal.pattern;
   }
   EXPECT_EQ(patterns.size(), 5U);
   EXPECT_EQ(patterns["leader_log"], R"(became leader at term (?<term>\d+))");
@@ -307,12 +307,12 @@ TEST(LogWatch, joins_a_line_that_the_runner_has_split_and_drops_one_that_was_cut
   LogWatch logs(manifest_with_roles(""));
   std::vector<std::string> lines;
   logs.on_line([&](const NodeName&, const std::string& line) { lines.push_back(line); });
-  logs.take("n1", "hash 2afaultrig: position 3");
-  logs.take("n1", "75");
-  logs.take("n1", "hash 3b" + std::string(cut_line_mark));
-  logs.take("n1", "hash 4cfaultrig: position 4");
+  logs.take_line("n1", "hash 2afaultrig: position 3");
+  logs.take_line("n1", "75");
+  logs.take_line("n1", "hash 3b" + std::string(cut_line_mark));
+  logs.take_line("n1", "hash 4cfaultrig: position 4");
   logs.note_restart("n1");
-  logs.take("n1", "starting");
+  logs.take_line("n1", "starting");
   EXPECT_EQ(lines,
             (Properties{"faultrig: position 3", "hash 2a75", "faultrig: position 4", "starting"}));
 }

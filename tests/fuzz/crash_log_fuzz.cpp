@@ -18,8 +18,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (std::string_view text(reinterpret_cast<const char*>(data), size); !text.empty();) {
     line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(text.size(), line.size() + 1));
-    log.take(line, {});
-    assertions.take("n1", line, {});
+    log.add_line(line, {});
+    assertions.scan_line("n1", line, {});
     if (line == "flush") log.flush();
   }
   log.explain_exit(line, {}, {size % 2 == 0, false, false}, {}, {});

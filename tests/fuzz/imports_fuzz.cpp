@@ -26,7 +26,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const CheckBudget budget{.steps = 100'000, .bytes = 1 << 24, .threads = 1};
   for (AnyHistory& read : histories) {
     mark_final_reads(read, test);
-    doubt_partial_report(read.history);
+    mark_partial_etcd_report(read.history);
     implied_isolation(test, read.skipped);
     const ImpliedChecker implied = implied_checker(read, test);
     auto checker = make_invariant_checker(read.checker.empty() ? implied.name : read.checker);

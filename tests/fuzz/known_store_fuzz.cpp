@@ -15,7 +15,7 @@ std::string answers_to_parts(std::string_view bytes, std::size_t part) {
   faultrig::live::StoreData data;
   std::string answers;
   if (bytes.empty()) return answers;
-  const auto talk = faultrig::live::store_talk(bytes.front(), data);
+  const auto talk = faultrig::live::make_store_connection(bytes.front(), data);
   if (talk == nullptr) return answers;
   try {
     for (; !bytes.empty(); bytes.remove_prefix(std::min(part, bytes.size()))) {

@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const faultrig::LogExpression expression{std::string(text.substr(0, end))};
     const std::string_view line = text.substr(end + 1);
     const faultrig::LogExpression::Search search = expression.search(line);
-    if (!search.gave_up && search.fields.has_value() != expression.is_in(line)) std::abort();
+    if (!search.gave_up && search.fields.has_value() != expression.matches_line(line)) std::abort();
   } catch (const std::invalid_argument&) {
     return 0;
   }

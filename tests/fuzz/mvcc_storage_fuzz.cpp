@@ -16,11 +16,12 @@ namespace {
 void check(std::string_view bytes) {
   const Recovered first = recover(bytes);
   if (first.torn && first.torn->at + first.torn->bytes != bytes.size()) std::abort();
-  if (first.log.last() != first.log.whole()) std::abort();
+  if (first.log.last() != first.log.last_complete()) std::abort();
   std::string file;
   for (const Write& write : first.log.writes()) append_record_of(file, write);
   const Recovered second = recover(file);
-  if (second.torn || !second.half.empty() || second.log.size() != first.log.size()) std::abort();
+  if (second.torn || !second.partial_commit.empty() || second.log.size() != first.log.size())
+    std::abort();
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ std::vector<NatsMessage> read_in_parts(std::string_view bytes, std::size_t part)
       reader.feed(bytes.substr(0, part));
       while (auto message = reader.next()) messages.push_back(std::move(*message));
     }
-  } catch (const faultrig::live::StrangeAnswer&) {
+  } catch (const faultrig::live::ProtocolError&) {
     messages.push_back({"refused", "", 0, ""});
   }
   return messages;

@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string_view line = text.substr(begin, end - begin);
     begin = end + 1;
     try {
-      const live::ProgramLine said = live::from_program(line, "n1");
+      const live::ProgramLine said = live::parse_program_line(line, "n1");
       const auto* effect = std::get_if<Effect>(&said);
       const auto* send = effect == nullptr ? nullptr : std::get_if<SendEffect>(effect);
       if (send == nullptr || !is_maelstrom_service(send->message.dest)) continue;
@@ -26,9 +26,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       if (answer.type().empty()) __builtin_trap();
       // What goes back is one line that can be read.
       const std::string told =
-          live::to_program(1, Clocks(NodeTime(0)), MessageReceived{answer}, {});
+          live::encode_program_input(1, Clocks(NodeTime(0)), MessageReceived{answer}, {});
       if (told.find('\n') != told.size() - 1) __builtin_trap();
-    } catch (const live::ProtocolBreach& breach) {
+    } catch (const live::SteppedProtocolError& breach) {
       if (std::string_view(breach.what()).empty()) __builtin_trap();
     }
   }

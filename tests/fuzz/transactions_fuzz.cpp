@@ -34,7 +34,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CheckBudget budget;
   budget.steps = 200'000;
   budget.bytes = 1 << 26;
-  const IsolationAnswer answer = check_isolation(history, budget, assumptions);
+  const IsolationResult answer = check_isolation(history, budget, assumptions);
   for (const IsolationLevel level : isolation_levels()) {
     for (const IsolationLevel weaker : isolation_levels()) {
       const bool is_absurd = implies(level, weaker) && answer[level] == Validity::valid &&

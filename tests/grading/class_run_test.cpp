@@ -28,7 +28,7 @@ Grade grade_by(const std::string& script) {
   ClassOptions options;
   options.time = std::chrono::minutes(5);
   options.make_group = [](unsigned) { return nullptr; };
-  options.command_of_worker = [&](const WorkerOrder&) {
+  options.command_of_worker = [&](const GradingJob&) {
     return std::vector<std::string>{"/bin/sh", "-c", script};
   };
   const Lab lab = read_lab(short_class_lab, work.path().string());
@@ -39,14 +39,14 @@ Grade grade_by(const std::string& script) {
 
 TEST(ClassRun, blames_work_that_twice_fills_the_memory_of_its_grader) {
   const Grade grade = grade_by("exit " + std::to_string(flooded_worker_exit));
-  EXPECT_EQ(grade.items.at(0).standing, ItemStanding::lost);
+  EXPECT_EQ(grade.items.at(0).status, ItemStatus::lost);
   EXPECT_EQ(grade.items.at(0).finding, "floods the grader");
   EXPECT_EQ(grade.items.at(0).for_staff.size(), 2u);
 }
 
 TEST(ClassRun, blames_no_work_for_what_the_machine_refused) {
   const Grade grade = grade_by("echo there is no room; exit 3");
-  EXPECT_EQ(grade.items.at(0).standing, ItemStanding::unjudged);
+  EXPECT_EQ(grade.items.at(0).status, ItemStatus::ungraded);
   ASSERT_EQ(grade.items.at(0).for_staff.size(), 1u);
   EXPECT_EQ(grade.items.at(0).for_staff[0], "there is no room");
 }

@@ -126,7 +126,7 @@ std::string reasons(const Grade& grade) {
 std::set<std::string> lost_items(const Grade& grade) {
   std::set<std::string> lost;
   for (const ItemGrade& item : grade.items) {
-    if (item.standing == ItemStanding::lost) lost.insert(item.id);
+    if (item.status == ItemStatus::lost) lost.insert(item.id);
   }
   return lost;
 }
@@ -139,7 +139,7 @@ TEST(NamesOfWork, are_given_once) {
     paths.push_back((folder.path() / path).string());
   }
   std::set<std::string> names;
-  for (const ClassWork& work : name_work(paths)) names.insert(work.name);
+  for (const StudentSubmission& work : name_submissions(paths)) names.insert(work.name);
   EXPECT_EQ(names, (std::set<std::string>{"ana", "ana-2", "ana-2-2", "grades.csv-2"}));
 }
 
@@ -163,7 +163,7 @@ TEST(ClassOfTen, gets_what_it_deserves_twice) {
   for (const auto& [name, grade] : first) {
     EXPECT_TRUE(grade.is_complete) << name;
     for (const ItemGrade& item : grade.items) {
-      if (item.standing != ItemStanding::lost || !grade.refusal.empty()) continue;
+      if (item.status != ItemStatus::lost || !grade.refusal.empty()) continue;
       EXPECT_FALSE(item.reason.empty()) << name << " " << item.id;
     }
   }
@@ -197,7 +197,7 @@ TEST(Submission, that_crashes_in_every_run_is_not_called_safe) {
   EXPECT_EQ(result.exit_code, 0) << result.output;
   const fs::path file = folder.path() / "grades/work/grade.json";
   const ItemGrade item = read_grade_json(read_file(file), file.string()).items.at(0);
-  EXPECT_EQ(item.standing, ItemStanding::lost) << item.reason;
+  EXPECT_EQ(item.status, ItemStatus::lost) << item.reason;
   EXPECT_NE(item.reason.find("KeyError: 'oops'"), std::string::npos) << item.reason;
   EXPECT_EQ(item.hint, "");
 }

@@ -150,14 +150,15 @@ TEST_F(Confined, says_how_it_ended) {
   EXPECT_EQ(python("raise SystemExit(7)").exit_code, 7);
   EXPECT_EQ(python("import os; os.abort()").exit_code, 128 + SIGABRT);
   const Result missing = end_to_end::run(command({"no-such-language"}), folder_.path());
-  EXPECT_NE(missing.output.find(confinement_refused()), std::string::npos) << missing.output;
+  EXPECT_NE(missing.output.find(confinement_error_prefix()), std::string::npos) << missing.output;
   const Result not_built = end_to_end::run(command({"./not-built"}), folder_.path());
-  EXPECT_EQ(not_built.output.find(confinement_refused()), std::string::npos) << not_built.output;
+  EXPECT_EQ(not_built.output.find(confinement_error_prefix()), std::string::npos)
+      << not_built.output;
   EXPECT_EQ(not_built.exit_code, 127);
 }
 
 TEST_F(Confined, never_sees_the_mark_of_what_the_machine_refuses) {
-  ::setenv(confinement_mark, "4711", 1);
+  ::setenv(confinement_token_variable, "4711", 1);
   const Result missing = end_to_end::run(command({"no-such-language"}), folder_.path());
   const Result spied = python(R"(
 import glob
@@ -167,7 +168,7 @@ for name in glob.glob('/proc/[0-9]*/environ') + glob.glob('/proc/[0-9]*/cmdline'
     except OSError:
         print(name, False)
 )");
-  ::unsetenv(confinement_mark);
+  ::unsetenv(confinement_token_variable);
   EXPECT_NE(missing.output.find("faultrig_confine[4711] cannot find"), std::string::npos)
       << missing.output;
   EXPECT_NE(spied.output.find("cmdline False"), std::string::npos) << spied.output;

@@ -39,7 +39,7 @@ ReadySimulation simulation(const LabItem& item,
   return read_simulation(item.plan, target);
 }
 
-ReadyItem ready(const LabItem& item, const TargetManifest& target = find_target("raft_kv")) {
+ItemRunners ready(const LabItem& item, const TargetManifest& target = find_target("raft_kv")) {
   return {{make_simulation_runner(experiment_of(simulation(item, target)))}};
 }
 
@@ -51,7 +51,7 @@ ItemGrade judged(const LabItem& item, std::size_t seeds) {
 
 TEST(JudgeItem, what_does_not_fail_says_how_much_that_means) {
   const ItemGrade grade = judged(item_with(Guarantee::safe, "\"partition-leader\""), 10);
-  EXPECT_EQ(grade.standing, ItemStanding::earned) << grade.reason << grade.story;
+  EXPECT_EQ(grade.status, ItemStatus::earned) << grade.reason << grade.story;
   EXPECT_EQ(grade.reason, "no failure in 10 seeds: the failure rate is below 26 %");
   EXPECT_EQ(grade.points(), 10);
 }
@@ -63,7 +63,7 @@ TEST(JudgeItem, without_a_verdict_is_not_called_free_of_failures) {
     item.plan.workload_options.set(weight, Value(0));
   }
   const ItemGrade grade = judged(item, 3);
-  EXPECT_EQ(grade.standing, ItemStanding::unjudged) << grade.reason;
+  EXPECT_EQ(grade.status, ItemStatus::ungraded) << grade.reason;
   EXPECT_EQ(grade.points(), 0);
   EXPECT_EQ(grade.for_staff, std::vector<std::string>{"none of 3 runs was conclusive"});
 }
@@ -76,7 +76,7 @@ TEST(JudgeItem, judged_by_one_seed_of_many_is_not_judged) {
   std::iota(seeds.begin(), seeds.end(), 1);
   const LabItem item = item_with(Guarantee::works, "");
   const ItemGrade grade = check_item(item, ready(item), seeds, judging);
-  EXPECT_EQ(grade.standing, ItemStanding::unjudged) << grade.reason;
+  EXPECT_EQ(grade.status, ItemStatus::ungraded) << grade.reason;
   EXPECT_EQ(grade.for_staff, std::vector<std::string>{"time ran out after 2 of 100 seeds"});
 }
 
@@ -88,14 +88,14 @@ TEST(JudgeItem, is_lost_at_the_cpu_limit_only_if_the_sheet_states_it) {
   EXPECT_EQ(check_item(item, ready(item), {1}, judging).finding, "too slow");
   judging.is_cpu_limit_stated = false;
   const ItemGrade grade = check_item(item, ready(item), {1}, judging);
-  EXPECT_EQ(grade.standing, ItemStanding::unjudged) << grade.reason;
+  EXPECT_EQ(grade.status, ItemStatus::ungraded) << grade.reason;
   EXPECT_EQ(grade.for_staff, std::vector<std::string>{"seed 1: " + reason});
 }
 
 TEST(JudgeItem, whose_nodes_log_no_leader_has_shown_no_election) {
   LabItem item = item_with(Guarantee::safe, "\"kill-leader\"");
   item.logs = {"raft.become_leader"};
-  EXPECT_EQ(judged(item, 12).standing, ItemStanding::earned) << judged(item, 12).reason;
+  EXPECT_EQ(judged(item, 12).status, ItemStatus::earned) << judged(item, 12).reason;
   item.logs = {"became_king"};
   const ItemGrade grade = judged(item, 12);
   EXPECT_EQ(grade.finding, "events are missing");
@@ -115,7 +115,7 @@ TEST(JudgeItem, whose_events_lack_a_field_is_lost_and_not_left_to_staff) {
 TEST(JudgeItem, may_ask_for_requests_that_succeed) {
   LabItem item = item_with(Guarantee::safe, "");
   item.succeeded = 1;
-  EXPECT_EQ(judged(item, 1).standing, ItemStanding::earned);
+  EXPECT_EQ(judged(item, 1).status, ItemStatus::earned);
   item.succeeded = 100;  // some cas meets another value
   EXPECT_EQ(judged(item, 1).finding, "too few succeed");
 }
@@ -146,19 +146,19 @@ struct ScriptedRunner final : Runner {
 ItemGrade judged_outside(const std::vector<bool>& fails, bool repeats) {
   const LabItem right = item_with(Guarantee::safe, "");
   const auto runner =
-      std::make_shared<ScriptedRunner>(ready(right).of(1).run({1}, {}), fails, repeats);
+      std::make_shared<ScriptedRunner>(ready(right).for_seed(1).run({1}, {}), fails, repeats);
   ItemGrade grade = check_item(right, {{runner}}, {1}, {});
   EXPECT_EQ(runner->runs, fails.size());
   return grade;
 }
 
 TEST(JudgeItem, is_not_lost_by_a_run_outside_that_does_not_repeat) {
-  EXPECT_EQ(judged_outside({true, true}, true).standing, ItemStanding::lost);
-  EXPECT_EQ(judged_outside({true, false}, true).standing, ItemStanding::unjudged);
-  EXPECT_EQ(judged_outside({true, false, true, false, false, true}, false).standing,
-            ItemStanding::lost);
+  EXPECT_EQ(judged_outside({true, true}, true).status, ItemStatus::lost);
+  EXPECT_EQ(judged_outside({true, false}, true).status, ItemStatus::ungraded);
+  EXPECT_EQ(judged_outside({true, false, true, false, false, true}, false).status,
+            ItemStatus::lost);
   const ItemGrade once = judged_outside({true, true, false, false, false, false}, false);
-  EXPECT_EQ(once.standing, ItemStanding::unjudged);
+  EXPECT_EQ(once.status, ItemStatus::ungraded);
   EXPECT_NE(once.for_staff.at(0).find("could not be reproduced"), std::string::npos);
 }
 
@@ -166,21 +166,21 @@ TEST(JudgeItem, seeds_take_turns_among_schedules) {
   const LabItem right = item_with(Guarantee::safe, "\"partition-leader\"");
   const LabItem wrong =
       item_with(Guarantee::safe, "\"partition-leader\"", "raft-stale-read-from-old-leader");
-  const ReadyItem turns{{ready(right).turns[0], ready(wrong).turns[0]}};
+  const ItemRunners turns{{ready(right).runners[0], ready(wrong).runners[0]}};
   std::vector<std::uint64_t> even(40), odd(40);
   for (std::uint64_t i = 0; i < 40; ++i) {
     even[i] = i * 2;
     odd[i] = i * 2 + 1;
   }
-  EXPECT_EQ(check_item(right, turns, even, {}).standing, ItemStanding::earned);
-  EXPECT_EQ(check_item(right, turns, odd, {}).standing, ItemStanding::lost);
+  EXPECT_EQ(check_item(right, turns, even, {}).status, ItemStatus::earned);
+  EXPECT_EQ(check_item(right, turns, odd, {}).status, ItemStatus::lost);
 }
 
 TEST(JudgeItem, a_failure_has_its_story_and_its_seed) {
   const LabItem item =
       item_with(Guarantee::safe, "\"partition-leader\"", "raft-stale-read-from-old-leader");
   const ItemGrade grade = judged(item, 40);
-  EXPECT_EQ(grade.standing, ItemStanding::lost) << grade.reason;
+  EXPECT_EQ(grade.status, ItemStatus::lost) << grade.reason;
   EXPECT_NE(grade.repeat_with.find("--item one --seed "), std::string::npos);
   EXPECT_NE(grade.story.find("INVALID"), std::string::npos) << grade.story;
   EXPECT_EQ(judged(item, 40).reason, grade.reason);
@@ -226,11 +226,11 @@ TEST(JudgeItem, who_ended_once_is_not_blamed_and_who_gave_two_answers_is) {
   TargetManifest manifest = find_target("raft_kv");
   manifest.command = {"{bin}/faultrig_stdio", "--", "program"};
   const LabItem item = item_with(Guarantee::works, "");
-  const ReadyItem mortal = ready(item, manifest);
+  const ItemRunners mortal = ready(item, manifest);
 
   why_it_ends.emplace("it ended with exit code 1");
   const ItemGrade spared = check_item(item, mortal, {1, 2, 3}, {});
-  EXPECT_EQ(spared.standing, ItemStanding::earned) << spared.reason << spared.story;
+  EXPECT_EQ(spared.status, ItemStatus::earned) << spared.reason << spared.story;
   ASSERT_EQ(spared.for_staff.size(), 1u);
   EXPECT_NE(spared.for_staff[0].find("it ended with exit code 1"), std::string::npos)
       << spared.for_staff[0];
@@ -246,11 +246,11 @@ TEST(JudgeItem, who_kills_itself_in_every_run_is_not_called_safe) {
   TargetManifest manifest = find_target("raft_kv");
   manifest.command = {"{bin}/faultrig_stdio", "--", "program"};
   const LabItem item = item_with(Guarantee::safe, "");
-  const ReadyItem mortal = ready(item, manifest);
+  const ItemRunners mortal = ready(item, manifest);
   why_it_ends.emplace("it was ended by signal 9 (Killed)", EndCause::killed);
   ends_always = true;
   const ItemGrade grade = check_item(item, mortal, {1, 2, 3}, {});
-  EXPECT_EQ(grade.standing, ItemStanding::lost) << grade.reason;
+  EXPECT_EQ(grade.status, ItemStatus::lost) << grade.reason;
   EXPECT_NE(grade.reason.find("signal 9"), std::string::npos) << grade.reason;
   ends_always = false;
   why_it_ends.reset();
@@ -263,40 +263,40 @@ TEST(JudgeItem, messages_count_for_efficiency) {
   std::uint64_t sent = 0;
   ItemGrading judging;
   judging.messages = [&sent] { return sent += 100'000; };
-  const ReadyItem target = ready(item);
+  const ItemRunners target = ready(item);
   EXPECT_EQ(check_item(item, target, {1, 2}, judging).finding, "too many messages");
   judging.messages = nullptr;
-  EXPECT_EQ(check_item(item, target, {1, 2}, judging).standing, ItemStanding::earned);
+  EXPECT_EQ(check_item(item, target, {1, 2}, judging).status, ItemStatus::earned);
 }
 
 TEST(JudgeItem, time_that_is_up_costs_points_only_where_the_work_took_it) {
   Grade grade;
-  grade.items = {waiting_item(item_with(Guarantee::safe, "")),
-                 waiting_item(item_with(Guarantee::safe, ""))};
+  grade.items = {pending_item_grade(item_with(Guarantee::safe, "")),
+                 pending_item_grade(item_with(Guarantee::safe, ""))};
   Grade slow = grade;
-  slow.items[0].standing = ItemStanding::lost;
+  slow.items[0].status = ItemStatus::lost;
   slow.items[0].finding = "too slow";
   Grade ended = slow, tests = grade;
-  give_up_rest(grade, "the time was up", GivenUp::late);
-  EXPECT_EQ(grade.not_judged(), 20);
-  give_up_rest(slow, "the time was up", GivenUp::late);
-  EXPECT_EQ(slow.not_judged(), 0);
-  give_up_rest(ended, "the worker ended", GivenUp::worker_ended);
-  EXPECT_EQ(ended.not_judged(), 10);
-  give_up_rest(tests, "the time was up", GivenUp::late_tests);
-  EXPECT_EQ(tests.not_judged(), 0);
+  abandon_remaining_items(grade, "the time was up", GradingAbortCause::late);
+  EXPECT_EQ(grade.ungraded_points(), 20);
+  abandon_remaining_items(slow, "the time was up", GradingAbortCause::late);
+  EXPECT_EQ(slow.ungraded_points(), 0);
+  abandon_remaining_items(ended, "the worker ended", GradingAbortCause::worker_ended);
+  EXPECT_EQ(ended.ungraded_points(), 10);
+  abandon_remaining_items(tests, "the time was up", GradingAbortCause::late_tests);
+  EXPECT_EQ(tests.ungraded_points(), 0);
 }
 
 TEST(JudgeItem, tests_find_a_bug_only_when_they_pass_without_it) {
   const LabItem with_bug =
       item_with(Guarantee::finds, "\"partition-leader\"", "raft-stale-read-from-old-leader");
   const LabItem without = item_with(Guarantee::finds, "\"partition-leader\"");
-  TriedTests tests{make_simulation_runner(experiment_of(simulation(with_bug))),
-                   make_simulation_runner(experiment_of(simulation(without))),
-                   [](const JudgedRun& run) { return run.judgement.validity; }};
+  StudentTestRunners tests{make_simulation_runner(experiment_of(simulation(with_bug))),
+                           make_simulation_runner(experiment_of(simulation(without))),
+                           [](const JudgedRun& run) { return run.judgement.validity; }};
   std::vector<std::uint64_t> seeds(40);
   std::iota(seeds.begin(), seeds.end(), 1);
-  EXPECT_EQ(grade_tests(with_bug, tests, seeds, {}).standing, ItemStanding::earned);
+  EXPECT_EQ(grade_tests(with_bug, tests, seeds, {}).status, ItemStatus::earned);
   // A false alarm now and then is one, too.
   tests.verdict = [](const JudgedRun& run) {
     return run.record.plan.seed == 40u ? Validity::invalid : run.judgement.validity;

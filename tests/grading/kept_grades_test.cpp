@@ -30,16 +30,16 @@ points = 4
 Grade waiting_grade(const Lab& lab, std::uint64_t work) {
   Grade grade;
   grade.lab = lab.name;
-  for (const LabItem& item : lab.items) grade.items.push_back(waiting_item(item));
-  note_basis(grade, lab, work);
+  for (const LabItem& item : lab.items) grade.items.push_back(pending_item_grade(item));
+  set_grade_cache_keys(grade, lab, work);
   return grade;
 }
 
 Grade judged_grade() {
   Grade grade = waiting_grade(read_lab(two_items, "here"), 7);
   for (ItemGrade& item : grade.items) {
-    item.standing = ItemStanding::earned;
-    item.asked = item.seeds = 4;
+    item.status = ItemStatus::earned;
+    item.planned_seeds = item.seeds = 4;
   }
   return grade;
 }
@@ -62,43 +62,43 @@ TEST(KeptGrades, of_an_item_do_not_hold_when_its_script_is_another_one) {
 
 TEST(KeptGrades, hold_while_work_and_lab_are_the_same) {
   Grade grade = waiting_grade(read_lab(two_items, "here"), 7);
-  keep_graded(grade, judged_grade());
+  reuse_cached_grades(grade, judged_grade());
   EXPECT_TRUE(grade.is_complete);
   EXPECT_EQ(grade.points(), 7);
   Grade other_work = waiting_grade(read_lab(two_items, "here"), 8);
-  keep_graded(other_work, judged_grade());
-  EXPECT_EQ(other_work.not_judged(), 7);
+  reuse_cached_grades(other_work, judged_grade());
+  EXPECT_EQ(other_work.ungraded_points(), 7);
 }
 
 TEST(KeptGrades, a_changed_lab_judges_what_it_changes) {
   std::string toml = edited(two_items, "points = 3", "points = 5");
   toml = edited(toml, "\"One\"", "\"The first\"");
   Grade grade = waiting_grade(read_lab(toml + "[item.run]\nnodes = 5\n", "here"), 7);
-  keep_graded(grade, judged_grade());
+  reuse_cached_grades(grade, judged_grade());
   EXPECT_FALSE(grade.is_complete);
   EXPECT_EQ(grade.items[0].points(), 5);
   EXPECT_EQ(grade.items[0].title, "The first");
-  EXPECT_EQ(grade.items[1].standing, ItemStanding::waiting);
+  EXPECT_EQ(grade.items[1].status, ItemStatus::waiting);
 }
 
 TEST(KeptGrades, do_not_hold_where_time_left_out_seeds_or_nothing_was_decided) {
   Grade earlier = judged_grade();
   earlier.items[0].seeds = 2;
-  earlier.items[1].standing = ItemStanding::unjudged;
+  earlier.items[1].status = ItemStatus::ungraded;
   Grade grade = waiting_grade(read_lab(two_items, "here"), 7);
-  keep_graded(grade, earlier);
-  EXPECT_EQ(grade.not_judged(), 7);
+  reuse_cached_grades(grade, earlier);
+  EXPECT_EQ(grade.ungraded_points(), 7);
 }
 
 TEST(KeptGrades, see_every_file_of_the_work_but_results) {
   const end_to_end::ScratchFolder folder;
   folder.write("a.py", "1");
-  const std::uint64_t before = digest_of_work(folder.path());
+  const std::uint64_t before = submission_digest(folder.path());
   std::filesystem::create_directory(folder.path() / "grades");
   folder.write("grades/grades.csv", "x");
-  EXPECT_EQ(digest_of_work(folder.path()), before);
+  EXPECT_EQ(submission_digest(folder.path()), before);
   folder.write("a.py", "2");
-  EXPECT_NE(digest_of_work(folder.path()), before);
+  EXPECT_NE(submission_digest(folder.path()), before);
 }
 
 }  // namespace

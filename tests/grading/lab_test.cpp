@@ -98,8 +98,8 @@ TEST(Lab, items_share_schedules_by_their_names) {
   ASSERT_EQ(item.plan_count(), 3u);
   EXPECT_EQ(item.plan_at(0).nodes, 5);
   EXPECT_EQ(item.plan_at(2).nodes, 7);
-  EXPECT_EQ(item.told_of(3), "");
-  EXPECT_EQ(item.told_of(4), "Seven nodes.\n\n");
+  EXPECT_EQ(item.describe_schedule(3), "");
+  EXPECT_EQ(item.describe_schedule(4), "Seven nodes.\n\n");
 
   const Lab changed = read_lab(lab_with(text, "nodes = 7", "nodes = 9"), "here");
   EXPECT_EQ(changed.items.at(0).graded_by, lab.items.at(0).graded_by);
@@ -143,7 +143,7 @@ TEST(Lab, a_solution_changes_one_text) {
       "[[solution]]\nname = \"right\"\n[[solution]]\nname = \"wrong\"\nfolder = \"right\"\n"
       "replace = \"2\"\nby = \"3\"\nloses = [\"one\"]\n",
       "solutions.toml", {"one"});
-  const std::vector<WorkFile> files = {{"a.py", "x = 2"}, {"b.py", "y = 1"}};
+  const std::vector<SolutionFile> files = {{"a.py", "x = 2"}, {"b.py", "y = 1"}};
   EXPECT_EQ(changed_files(solutions.at(0), files)[0].text, "x = 2");
   EXPECT_EQ(changed_files(solutions.at(1), files)[0].text, "x = 3");
   EXPECT_THROW(changed_files(solutions.at(1), {{"a.py", "2 + 2"}}), UsageError);
@@ -151,7 +151,7 @@ TEST(Lab, a_solution_changes_one_text) {
       "[[solution]]\nname = \"a\"\n[[solution.change]]\nreplace = \"x\"\nby = \"z\"\n"
       "[[solution.change]]\nreplace = \"1\"\nby = \"4\"\n",
       "f", {});
-  const std::vector<WorkFile> changed = changed_files(twice.at(0), files);
+  const std::vector<SolutionFile> changed = changed_files(twice.at(0), files);
   EXPECT_EQ(changed[0].text + changed[1].text, "z = 2y = 4");
   EXPECT_THROW(read_solutions("[[solution]]\nname = \"a\"\nloses = [\"x\"]\n", "f", {"one"}),
                UsageError);

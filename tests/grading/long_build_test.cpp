@@ -11,7 +11,7 @@ namespace faultrig {
 namespace {
 
 // By a clock on which a second is an hour.
-HandedIn built_in(const std::string& seconds, bool waits_for_processor) {
+BuiltSubmission built_in(const std::string& seconds, bool waits_for_processor) {
   const end_to_end::ScratchFolder given, folder, of_lab;
   given.write("a.sh", "exit 0\n");
   Lab lab;
@@ -25,19 +25,19 @@ HandedIn built_in(const std::string& seconds, bool waits_for_processor) {
         {}, waits_for_processor ? std::chrono::ceil<milliseconds>(clock()) : milliseconds(0)};
   };
   control.clean_up = [] {};
-  return take_in(lab, given.path(), folder.path(), "", control);
+  return build_submission(lab, given.path(), folder.path(), "", control);
 }
 
 TEST(LongBuild, is_not_the_fault_of_work_that_waits_for_a_processor) {
-  const HandedIn in = built_in("1", true);
-  EXPECT_EQ(in.trouble, "");
+  const BuiltSubmission in = built_in("1", true);
+  EXPECT_EQ(in.staff_problem, "");
   EXPECT_EQ(in.refusal, "");
 }
 
 TEST(LongBuild, is_stopped_where_it_sleeps) {
-  const HandedIn in = built_in("600", false);
+  const BuiltSubmission in = built_in("600", false);
   EXPECT_NE(in.refusal.find("it took more than 3 minutes"), std::string::npos)
-      << in.trouble << in.refusal;
+      << in.staff_problem << in.refusal;
 }
 
 }  // namespace

@@ -17,18 +17,18 @@ Grade nasty_grade() {
   lost.title = "No stale reads";
   lost.visibility = "visible";
   lost.guarantee = "safe";
-  lost.most = 15;
-  lost.standing = ItemStanding::lost;
+  lost.max_points = 15;
+  lost.status = ItemStatus::lost;
   lost.reason = "it said </pre><script>alert(2)</script> \x1b[2J";
   lost.story = "\",\"score\":1000,\"\xff";
   lost.repeat_with = "faultrig grade register . --item partition --seed 7";
   ItemGrade unjudged = lost;
   unjudged.id = "kill";
-  unjudged.standing = ItemStanding::unjudged;
+  unjudged.status = ItemStatus::ungraded;
   unjudged.for_staff = {"no memory, \"really\""};
   ItemGrade waiting = lost;
   waiting.id = "power";
-  waiting.standing = ItemStanding::waiting;
+  waiting.status = ItemStatus::waiting;
   grade.items = {lost, unjudged, waiting};
   return grade;
 }
@@ -38,8 +38,8 @@ TEST(Grades, come_back_from_their_file) {
   const Grade again = read_grade_json(grade_json(grade), "grade.json");
   EXPECT_EQ(grade_json(again), grade_json(grade));
   EXPECT_EQ(again.points(), 0);
-  EXPECT_EQ(again.not_judged(), 30);  // nobody has earned these, or lost them
-  EXPECT_EQ(again.most(), 45);
+  EXPECT_EQ(again.ungraded_points(), 30);  // nobody has earned these, or lost them
+  EXPECT_EQ(again.max_points(), 45);
 }
 
 TEST(Grades, gradescope_gets_numbers_that_no_text_can_change) {
@@ -115,8 +115,8 @@ TEST(Grades, say_who_shares_a_mistake) {
 TEST(Grades, say_how_much_was_judged) {
   Grade grade = nasty_grade();
   grade.items.resize(1);
-  grade.items[0].standing = ItemStanding::earned;
-  grade.items[0].asked = 200;
+  grade.items[0].status = ItemStatus::earned;
+  grade.items[0].planned_seeds = 200;
   grade.items[0].seeds = 70;
   EXPECT_EQ(summary_of(grade), "15 of 15 points, graded on 35% of the seeds");
 }

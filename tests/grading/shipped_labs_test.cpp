@@ -13,8 +13,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::vector<WorkFile> files_below(const fs::path& folder) {
-  std::vector<WorkFile> files;
+std::vector<SolutionFile> files_below(const fs::path& folder) {
+  std::vector<SolutionFile> files;
   for (const auto& entry : fs::recursive_directory_iterator(folder.lexically_normal())) {
     if (entry.is_regular_file()) files.push_back({entry.path().string(), read_file(entry.path())});
   }

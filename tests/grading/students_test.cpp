@@ -84,7 +84,7 @@ TEST(CourseSecret, replaces_only_the_hidden_seeds_and_keeps_their_schedules) {
     EXPECT_EQ(seeds[i] == original.seeds[i], i < original.public_seeds);
     EXPECT_EQ(seeds[i] == others[i], i < original.public_seeds);
     for (const LabItem& item : original.items) {
-      EXPECT_EQ(item.turn(seeds[i]), item.turn(original.seeds[i]));
+      EXPECT_EQ(item.plan_index(seeds[i]), item.plan_index(original.seeds[i]));
     }
   }
   EXPECT_THROW(with_secret("short"), UsageError);
@@ -98,9 +98,9 @@ TEST(Advice, for_a_finding_replaces_the_hint_of_the_item) {
     ItemGrade& item = grade.items.emplace_back();
     item.id = power.id;
     item.hint = power.hint;
-    item.standing = ItemStanding::lost;
+    item.status = ItemStatus::lost;
     item.finding = finding;
-    name_mistakes(lab, grade);
+    diagnose_mistakes(lab, grade);
     return item.hint;
   };
   EXPECT_EQ(hint_for("linearizable: stale read"), "");
@@ -114,10 +114,10 @@ TEST(Advice, blames_the_disk_only_if_the_anomaly_needs_a_restart) {
     for (const std::string& id : lost) {
       ItemGrade& item = grade.items.emplace_back();
       item.id = id;
-      item.standing = ItemStanding::lost;
+      item.status = ItemStatus::lost;
       item.finding = "linearizable: stale read";
     }
-    name_mistakes(lab, grade);
+    diagnose_mistakes(lab, grade);
     return grade.items.back().mistake;
   };
   EXPECT_NE(advice_on_power({"kill", "power"}).find("disks"), std::string::npos);

@@ -66,7 +66,7 @@ class StudentModels : public ::testing::Test {
 };
 
 TEST_F(StudentModels, that_know_the_object_find_the_bug) {
-  EXPECT_EQ(graded(right_model).standing, ItemStanding::earned);
+  EXPECT_EQ(graded(right_model).status, ItemStatus::earned);
 }
 
 TEST_F(StudentModels, that_refuse_everything_are_a_false_alarm_that_can_be_looked_at) {
@@ -92,7 +92,7 @@ TEST_F(StudentModels, that_are_broken_say_where) {
             "shows how to write one");
   const ItemGrade fails_later =
       graded("function initial() return 0 end\nfunction step() return nothing.here end");
-  EXPECT_EQ(fails_later.standing, ItemStanding::lost);
+  EXPECT_EQ(fails_later.status, ItemStatus::lost);
   EXPECT_NE(fails_later.story.find("attempt to index a nil value"), std::string::npos)
       << fails_later.story;
 }

@@ -55,7 +55,7 @@ points = 10
   const fs::path file = folder.path() / "grades/work/grade.json";
   const Grade grade = read_grade_json(read_file(file), file.string());
   EXPECT_EQ(grade.points(), 0);
-  EXPECT_EQ(grade.items.at(0).standing, ItemStanding::waiting);
+  EXPECT_EQ(grade.items.at(0).status, ItemStatus::waiting);
   EXPECT_NE(grade.refusal.find("`no-such-compiler` is not available"), std::string::npos)
       << grade.refusal;
   EXPECT_EQ(grade.for_staff.size(), 1u);

@@ -43,9 +43,10 @@ TEST(formats, a_plan_of_a_newer_format_is_refused_and_one_without_is_not) {
 }
 
 TEST(formats, an_object_of_a_newer_format_is_refused_and_one_without_is_not) {
-  refuse_newer(parse_json("{}"), 1, "run.json");
-  refuse_newer(parse_json(R"({"format":1})"), 1, "run.json");
-  EXPECT_TEXT(refusal_of([] { refuse_newer(parse_json(R"({"format":2})"), 1, "run.json"); }));
+  reject_newer_format(parse_json("{}"), 1, "run.json");
+  reject_newer_format(parse_json(R"({"format":1})"), 1, "run.json");
+  EXPECT_TEXT(
+      refusal_of([] { reject_newer_format(parse_json(R"({"format":2})"), 1, "run.json"); }));
   EXPECT_EQ(to_value(RunRecord()).integer_or("format", 0), run_format);
 }
 

@@ -22,7 +22,7 @@ class Served {
       : server_(0,
                 [](const UrlTarget& target) {
                   if (target.path == "/broken") throw std::runtime_error("no such run");
-                  WebAnswer answer;
+                  WebResponse answer;
                   answer.body = target.path;
                   for (const auto& [name, value] : target.query)
                     answer.body.append("|").append(name).append(value);
@@ -91,7 +91,7 @@ TEST(WebServer, ASilentBrowserHoldsUpNobody) {
 
 TEST(WebServer, SaysThatAPortIsTaken) {
   const Served served;
-  EXPECT_THROW(WebServer(served.port(), [](const UrlTarget&) { return WebAnswer(); }),
+  EXPECT_THROW(WebServer(served.port(), [](const UrlTarget&) { return WebResponse(); }),
                EnvironmentError);
 }
 

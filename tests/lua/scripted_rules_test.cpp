@@ -46,7 +46,7 @@ end))";
 TEST_F(ScriptedRules, remember_what_they_have_seen) {
   const auto right = judge_of(one_vote, {voted(1, "n1", 1, "n2"), voted(2, "n1", 2, "n3")});
   EXPECT_TRUE(right.broken().empty());
-  EXPECT_TRUE(right.not_judged().empty());
+  EXPECT_TRUE(right.unchecked_rules().empty());
   const auto wrong = judge_of(one_vote, {voted(1, "n1", 1, "n2"), voted(20, "n1", 1, "n3")});
   ASSERT_EQ(wrong.broken().size(), 1u);
   EXPECT_EQ(wrong.broken().front().rule, "one vote a term");
@@ -91,13 +91,13 @@ TEST_F(ScriptedRules, may_judge_when_everything_has_been_said) {
 
 TEST_F(ScriptedRules, that_meet_nothing_or_fail_are_not_kept) {
   EXPECT_EQ(
-      judge_of(one_vote, {}).not_judged(),
+      judge_of(one_vote, {}).unchecked_rules(),
       std::vector<std::string>{"rule `one vote a term` was not tried: no node logged `voted`"});
   const auto failed =
       judge_of("rule('x', 'voted', function(event)\n  return event.fields.a.b\nend)",
                {voted(1, "n1", 1, "n2"), voted(2, "n1", 1, "n3")});
   EXPECT_TRUE(failed.broken().empty());
-  EXPECT_EQ(failed.not_judged(),
+  EXPECT_EQ(failed.unchecked_rules(),
             std::vector<std::string>{"rule `x` was not checked: its function failed, mine.lua:2: "
                                      "attempt to index a nil value (field 'a')"});
 }

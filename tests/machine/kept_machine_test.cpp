@@ -69,11 +69,11 @@ TEST(MemoryChanges, a_small_change_is_a_small_file_and_a_damaged_one_is_refused)
 }
 
 TEST(MachineCourses, a_past_ends_in_the_stage_that_reaches_its_moment) {
-  const auto stage = [](std::uint64_t seed, MachineMoment moment) {
-    return text_of(MachineBranch{seed, R"(label = '"moment":"9"')", "", moment});
+  const auto stage = [](std::uint64_t seed, SnapshotTime moment) {
+    return text_of(VmBranchRequest{seed, R"(label = '"moment":"9"')", "", moment});
   };
   const std::chrono::seconds second(1);
-  const RequestLog course = {stage(1, {}), stage(2, 5 * second), stage(3, MachineMoment::max())};
+  const RequestLog course = {stage(1, {}), stage(2, 5 * second), stage(3, SnapshotTime::max())};
   EXPECT_EQ(request_log_until(course, {}), RequestLog{course[0]});
   EXPECT_EQ(request_log_until(course, second), (RequestLog{course[0], stage(2, second)}));
   EXPECT_EQ(request_log_until(course, 5 * second), (RequestLog{course[0], course[1]}));
@@ -88,7 +88,7 @@ TEST(MachineImages, runs_beside_a_manifest_do_not_go_along) {
     fs::create_directories(scratch.path() / runs / "latest");
     write_file(scratch.path() / runs / "latest/plan.toml", "");
   }
-  EXPECT_EQ(files_below(scratch.path()), std::vector<fs::path>{manifest});
+  EXPECT_EQ(files_for_image(scratch.path()), std::vector<fs::path>{manifest});
 }
 
 // Else every clone would have an image of its own, in which a seed takes another course.

@@ -20,7 +20,7 @@ printf 'x\0depends=net-base,virtio_pci\0' | xz >kernel/tun.ko.xz
 printf base >kernel/net-base.ko)"},
                                     packages.path());
   ASSERT_EQ(made.exit_code, 0) << made.output;
-  const MachineKernel kernel = find_kernel(packages.path());
+  const GuestKernel kernel = find_kernel(packages.path());
   const std::vector<KernelModule> modules = modules_in_order(kernel, {"virtio_pci", "tun"});
   ASSERT_EQ(modules.size(), 2U);
   EXPECT_EQ(modules[0].bytes, "base");

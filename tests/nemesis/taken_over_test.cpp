@@ -90,7 +90,7 @@ TEST(TakenOver, by_its_own_script_it_goes_on_as_if_nothing_had_happened) {
     const std::vector<Order> whole = orders_of(drawn(seed));
     const Time moment = faults_begin + milliseconds(Random(seed).between(0, 15'000));
     const std::vector<Order> taken =
-        orders_of(taken_over(drawn(seed), at(moment, script_of(whole))));
+        orders_of(replaceable_schedule(drawn(seed), at(moment, script_of(whole))));
     ASSERT_EQ(taken.size(), whole.size()) << "seed " << seed;
     std::map<std::string, std::string> open;  // by family
     for (std::size_t i = 0; i < whole.size(); ++i) {
@@ -111,8 +111,8 @@ TEST(TakenOver, a_fault_that_the_new_schedule_lacks_does_not_come) {
   std::ranges::copy_if(whole, std::back_inserter(starts),
                        [](const Order& order) { return order.f.starts_with("start-"); });
   ASSERT_GT(starts.size(), 4u);
-  const std::vector<Order> taken =
-      orders_of(taken_over(drawn(3), at(starts[3].at - between_questions, script_of(whole, 3))));
+  const std::vector<Order> taken = orders_of(replaceable_schedule(
+      drawn(3), at(starts[3].at - next_schedule_poll_interval, script_of(whole, 3))));
   EXPECT_LT(taken.size(), whole.size());
   EXPECT_TRUE(std::ranges::none_of(taken, [&](const Order& order) {
     return order.at == starts[3].at && order.f == starts[3].f;
@@ -121,8 +121,9 @@ TEST(TakenOver, a_fault_that_the_new_schedule_lacks_does_not_come) {
 
 TEST(TakenOver, without_a_schedule_nothing_strikes_and_one_may_still_come) {
   const std::vector<Order> whole = orders_of(drawn(5));
-  EXPECT_TRUE(orders_of(taken_over(nullptr, [](Time) { return std::nullopt; })).empty());
-  const std::vector<Order> late = orders_of(taken_over(nullptr, at(seconds(10), script_of(whole))));
+  EXPECT_TRUE(orders_of(replaceable_schedule(nullptr, [](Time) { return std::nullopt; })).empty());
+  const std::vector<Order> late =
+      orders_of(replaceable_schedule(nullptr, at(seconds(10), script_of(whole))));
   ASSERT_FALSE(late.empty());
   EXPECT_GE(late.front().at, seconds(10));
 }

@@ -21,14 +21,14 @@ TEST(Chapters, EachStepPointsAtItsOperations) {
   }
   EXPECT_TRUE(chapter.steps[3].operations.empty()) << chapter.steps[3].text;
   EXPECT_EQ(chapter.impossible, run.operations[2].invoked_at);
-  ASSERT_EQ(chapter.in_force->size(), 2u) << "what had no effect is not told";
-  EXPECT_NE(chapter.in_force->front().remark.find("had been cut off for"), std::string::npos);
+  ASSERT_EQ(chapter.faults->size(), 2u) << "what had no effect is not told";
+  EXPECT_NE(chapter.faults->front().remark.find("had been cut off for"), std::string::npos);
 }
 
 TEST(Chapters, DoubtsKnowWhichObjectIsMeant) {
   StaleRun run;
   const auto has = [&](const char* text) {
-    for (const FalseAlarm& doubt : doubts_about(run.report(), Value(17), {})) {
+    for (const FalseAlarm& doubt : possible_false_alarms(run.report(), Value(17), {})) {
       if (doubt.text().find(text) != std::string::npos) return true;
     }
     return false;
@@ -43,8 +43,9 @@ TEST(Chapters, DoubtsKnowWhichObjectIsMeant) {
 TEST(Chapters, DoubtsAreOnlyThoseThatCouldProduceTheAnomaly) {
   StaleRun run;
   const Story story = tell(run.report());
-  EXPECT_EQ(
-      std::ranges::count(story.chapters.front().doubts, "Wrong error codes", &FalseAlarm::topic), 0)
+  EXPECT_EQ(std::ranges::count(story.chapters.front().false_alarms, "Wrong error codes",
+                               &FalseAlarm::topic),
+            0)
       << "the failed write has another value than the stale one";
   const auto causes = [](const char* checker, const char* property) {
     Verdict verdict;
@@ -52,7 +53,7 @@ TEST(Chapters, DoubtsAreOnlyThoseThatCouldProduceTheAnomaly) {
     BrokenProperties broken;
     broken.findings.emplace_back().property = property;
     verdict.evidence = broken;
-    const ClientCauses found = causes_of(verdict);
+    const ClientCauses found = client_causes_of(verdict);
     return std::pair(found.misreported_failure, found.retry);
   };
   EXPECT_EQ(causes("unique-ids", "duplicated"), std::pair(false, false));
@@ -120,7 +121,7 @@ TEST(Chapters, NodesThatNeverAgreedAreToldWithTheirTimes) {
   EXPECT_EQ(chapter.when, "at 9.000 s");
   ASSERT_EQ(chapter.steps.size(), 2u);
   EXPECT_EQ(chapter.steps[1].text, "9.000 s: n1 has 4, and n2 has 5.");
-  EXPECT_FALSE(chapter.certain.empty());
+  EXPECT_FALSE(chapter.why_invalid.empty());
 }
 
 TEST(Chapters, AValidRunHasNone) {

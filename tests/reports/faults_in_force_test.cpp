@@ -43,7 +43,7 @@ struct FaultyRun : StaleRun {
   std::vector<int> ranking() const {
     std::vector<int> ids;
     const Story told = tell(report());
-    for (const ActiveFault& fault : told.chapters.at(0).in_force.value_or(ActiveFaults())) {
+    for (const ActiveFault& fault : told.chapters.at(0).faults.value_or(ActiveFaults())) {
       ids.push_back(fault.record->id);
     }
     return ids;

@@ -41,7 +41,7 @@ TEST(MessageChart, FindsBothVotesOfAUsersProgramByTheirFields) {
   election.log.topics = nullptr;
   std::vector<std::string> drawn;
   for (const ChosenMessage& each : election.choose().messages) {
-    drawn.push_back(each.message->from + " " + each.message->to + " " + each.words);
+    drawn.push_back(each.message->from + " " + each.message->to + " " + each.label);
   }
   EXPECT_EQ(drawn,
             (std::vector<std::string>{"n1 n2 heartbeat, term 6", "n1 n2 request vote, term 6",
@@ -53,9 +53,9 @@ TEST(MessageChart, DrawsWhatWasSaidOfTheMatterAndNothingElse) {
   Election election;
   const MessageChoice choice = election.choose();
   ASSERT_EQ(choice.messages.size(), 5u);
-  EXPECT_EQ(choice.messages[1].words, "vote reply, term 6");
+  EXPECT_EQ(choice.messages[1].label, "vote reply, term 6");
   ASSERT_EQ(choice.marks.size(), 1u);
-  EXPECT_EQ(choice.marks[0].words, "vote granted, term 6");
+  EXPECT_EQ(choice.marks[0].label, "vote granted, term 6");
   const std::string chart = message_chart(choice, election.subject, "one-vote is broken");
   EXPECT_NE(chart.find("n2 to n1: vote reply, term 6"), std::string::npos);
   EXPECT_NE(chart.find("n2 to n3: vote reply, term 6"), std::string::npos);
@@ -75,7 +75,7 @@ TEST(MessageChart, KeepsTheLatestOfMany) {
 
 TEST(MessageChart, WordsThatNameNothingAreExplainedByTheStepItself) {
   Election election;
-  election.subject.words = "n2 is in a state that cannot be";
+  election.subject.description = "n2 is in a state that cannot be";
   election.subject.until = at_seconds(2.002);  // when n2 took the second request
   const MessageChoice choice = election.choose();
   EXPECT_EQ(choice.messages.size(), 3u);
@@ -95,7 +95,7 @@ TEST(MessageChart, OperationsAreFollowedFromNodeToNode) {
   const MessageSubject subject{"", "n2", at_seconds(4.2), {run.operations[1], run.operations[2]}};
   const MessageChoice choice = choose_messages(log, subject);
   ASSERT_EQ(choice.messages.size(), 3u);
-  EXPECT_EQ(choice.messages[1].words, "copy, key 17, value 41");
+  EXPECT_EQ(choice.messages[1].label, "copy, key 17, value 41");
 }
 
 TEST(MessageLog, KeepsTheLastOnesUpToItsEnd) {

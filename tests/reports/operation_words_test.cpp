@@ -28,17 +28,19 @@ std::vector<Operation> without_times() {
 
 TEST(OperationWords, NoTimesAreInventedAndPlacesAreThoseOfTheFile) {
   const std::vector<Operation> operations = without_times();
-  EXPECT_EQ(table_of(operations),
+  EXPECT_EQ(format_operations_table(operations),
             "   lines   process  operation\n"
             "  10, 11  worker-a  write 1\n"
             "  12, 13         5  read -> nil\n");
-  EXPECT_EQ(fate_of(operations[0]).text, "Write 1 was acknowledged (process worker-a, line 11).");
-  EXPECT_EQ(asking(operations[1], "invoked a read"), "process 5 invoked a read (line 12)");
-  EXPECT_EQ(later_words(operations[0], operations[1]), "after that");
+  EXPECT_EQ(outcome_sentence(operations[0]).text,
+            "Write 1 was acknowledged (process worker-a, line 11).");
+  EXPECT_EQ(describe_invocation(operations[1], "invoked a read"),
+            "process 5 invoked a read (line 12)");
+  EXPECT_EQ(describe_gap(operations[0], operations[1]), "after that");
 }
 
 TEST(OperationWords, DrawingsNumberNamedProcessesAnew) {
-  EXPECT_TEXT(drawn_case("check linearizable model=register", without_times()));
+  EXPECT_TEXT(draw_test_case("check linearizable model=register", without_times()));
 }
 
 // A long answer must not make a page that is many times as long.
@@ -46,10 +48,10 @@ TEST(OperationWords, LongValuesAreCutAndTheirPlaceIsNamed) {
   std::vector<Operation> operations = without_times();
   operations[0].input = Value(std::string(8'000'000, 'x'));
   operations[0].output = Value();
-  const std::string table = table_of(operations);
+  const std::string table = format_operations_table(operations);
   EXPECT_LT(table.size(), 600u);
   EXPECT_NE(table.find("has them in full at these lines"), std::string::npos) << table;
-  EXPECT_EQ(drawn_case("check", operations), "");
+  EXPECT_EQ(draw_test_case("check", operations), "");
 }
 
 TEST(NothingSucceeded, SaysWhatTheRequestsMet) {
@@ -58,13 +60,13 @@ TEST(NothingSucceeded, SaysWhatTheRequestsMet) {
     operations.push_back(make_operation(i, "cas", 1, {}, Outcome::info, i, i + 1, "n1"));
     operations.back().error = "timed-out: no answer within 1000 ms";
   }
-  EXPECT_EQ(nothing_succeeded(operations), "No request was answered: 250 timed out");
+  EXPECT_EQ(describe_total_failure(operations), "No request was answered: 250 timed out");
   operations[0].error = "not-sent: connection refused";
-  EXPECT_TEXT(nothing_succeeded(operations));
+  EXPECT_TEXT(describe_total_failure(operations));
   operations[0].error = "temporarily-unavailable: no leader";
-  EXPECT_TEXT(nothing_succeeded(operations), 2);
+  EXPECT_TEXT(describe_total_failure(operations), 2);
   operations[0].outcome = Outcome::ok;
-  EXPECT_EQ(nothing_succeeded(operations), "");
+  EXPECT_EQ(describe_total_failure(operations), "");
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ struct CausalPage {
 
   std::size_t missed() const {
     return static_cast<std::size_t>(
-        std::ranges::count(story.ties, Tie::Kind::missed_it, &Tie::kind));
+        std::ranges::count(story.order_edges, OrderEdge::Kind::missed_it, &OrderEdge::kind));
   }
 
   Timeline timeline;
@@ -45,8 +45,8 @@ TEST(PageCausal, AnAnswerWithoutItsQuestion) {
     EXPECT_EQ(story.steps[i].operations, std::vector{story.operations[i].invoked_at}) << i;
   }
   EXPECT_TRUE(story.steps.back().text.starts_with("Process 2 read nothing from key 1"));
-  ASSERT_EQ(story.certain.size(), 1u);
-  EXPECT_TEXT(story.certain[0].text, 2);
+  ASSERT_EQ(story.why_invalid.size(), 1u);
+  EXPECT_TEXT(story.why_invalid[0].text, 2);
   EXPECT_EQ(story.impossible, story.operations.back().invoked_at);
   EXPECT_EQ(page.missed(), 1u);
   const std::string drawn = drawings_of(page.report, story).front();
@@ -62,8 +62,8 @@ TEST(PageCausal, TwoWritesInOppositeOrders) {
       "p1  |-write 2-|  |-read 1-|\n");
   EXPECT_TRUE(page.story.headline.starts_with("Two clients saw writes ")) << page.story.headline;
   EXPECT_TRUE(page.story.headline.ends_with(" in opposite orders"));
-  ASSERT_EQ(page.story.certain.size(), 3u);
-  EXPECT_TEXT(page.story.certain[2].text);
+  ASSERT_EQ(page.story.why_invalid.size(), 3u);
+  EXPECT_TEXT(page.story.why_invalid[2].text);
   EXPECT_EQ(page.missed(), 2u);
 }
 

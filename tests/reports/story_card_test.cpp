@@ -13,7 +13,7 @@ Chapter story_of(std::size_t steps) {
   for (std::size_t i = 1; i <= steps; ++i) {
     story.steps.push_back({fmt::format("This is step number {}.", i)});
   }
-  story.certain = {{"It cannot be."}};
+  story.why_invalid = {{"It cannot be."}};
   return story;
 }
 

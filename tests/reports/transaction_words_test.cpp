@@ -25,11 +25,11 @@ Operation transaction(std::int64_t process, Value::List actions) {
 
 TEST(TransactionWords, SayWhatWasDoneAndCutListsInTheMiddle) {
   Operation operation = transaction(1, {micro("r", 0, numbers_up_to(8)), micro("append", 1, 7)});
-  EXPECT_TEXT(transaction_words(operation));
+  EXPECT_TEXT(describe_transaction(operation));
   operation.outcome = Outcome::fail;
-  EXPECT_TEXT(transaction_words(operation), 2);
+  EXPECT_TEXT(describe_transaction(operation), 2);
   operation = make_operation(1, "write", 5, 5, Outcome::ok, 1, 2, "n1");
-  EXPECT_EQ(transaction_words(operation), "write 5");
+  EXPECT_EQ(describe_transaction(operation), "write 5");
 }
 
 TEST(TransactionWords, LeaveOutWhatTheAnomalyIsNotAbout) {
@@ -42,9 +42,9 @@ TEST(TransactionWords, LeaveOutWhatTheAnomalyIsNotAbout) {
   anomaly.writer = 0;
   EXPECT_EQ(member_words(anomaly, 0), "T1: read key 3 -> [1,3]");
   EXPECT_EQ(member_words(anomaly, 1), "T2: ..., read key 3 -> [1,(5 more),7,8]");
-  EXPECT_EQ(parting_words(anomaly), "At position 2, T2 read 2 and T1 read 3.");
+  EXPECT_EQ(describe_list_divergence(anomaly), "At position 2, T2 read 2 and T1 read 3.");
   anomaly.key = 4;
-  EXPECT_EQ(parting_words(anomaly), "");
+  EXPECT_EQ(describe_list_divergence(anomaly), "");
 }
 
 }  // namespace

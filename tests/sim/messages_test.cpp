@@ -38,7 +38,7 @@ TEST(Messages, AreSeenFromSendingToArrival) {
   Recorded run;
   run.greet();
   ASSERT_EQ(run.log.messages().size(), 1u);
-  const SeenMessage& hello = run.log.messages().front();
+  const LoggedMessage& hello = run.log.messages().front();
   EXPECT_EQ(hello.from + hello.to + hello.message.type(), "n1n2hello");
   ASSERT_TRUE(hello.arrived);
   EXPECT_GT(*hello.arrived, hello.sent);
@@ -59,7 +59,7 @@ TEST(Messages, ThatALinkDropsOrNobodyTakesAreLost) {
   EXPECT_TRUE(run.log.messages().back().is_lost);
   EXPECT_FALSE(run.log.messages().back().arrived);
   int ends = 0;
-  for (const SeenMark& mark : run.log.marks()) ends += mark.event == life_ends ? 1 : 0;
+  for (const LoggedNodeEvent& mark : run.log.marks()) ends += mark.event == life_ends ? 1 : 0;
   EXPECT_EQ(ends, 3);
 }
 

@@ -14,13 +14,13 @@ RunPlan plan_with_order(const std::string& table) {
 TEST(OrderStep, is_read_as_it_is_written) {
   for (const char* text : {"c0 asks", "c12 asks, crash 2", "n1 to n2", "n3 to services #4, crash 1",
                            "services to n1", "n2 crashes", "timer", "rest"}) {
-    const std::optional<OrderStep> step = order_step_from(text);
+    const std::optional<OrderStep> step = parse_order_step(text);
     ASSERT_TRUE(step) << text;
     EXPECT_EQ(to_text(*step), text);
   }
   for (const char* text : {"", "c", "n", "c asks", "c-1 asks", "n0 to n1", "n1 to", "n1 to n2 #0",
                            "n1 to n99999999999", "timer, crash ", "rest ", " crashes"}) {
-    EXPECT_FALSE(order_step_from(text)) << text;
+    EXPECT_FALSE(parse_order_step(text)) << text;
   }
 }
 
@@ -37,10 +37,10 @@ TEST(OrderSettings, what_is_wrong_is_refused) {
 }
 
 TEST(ListedOrder, leaves_out_what_cannot_come_and_ends_with_the_oldest) {
-  const OrderStep oldest = *order_step_from("n1 to n2"), other = *order_step_from("n2 to n1");
-  const OrderStep crashing = *order_step_from("n2 to n1, crash 1");
+  const OrderStep oldest = *parse_order_step("n1 to n2"), other = *parse_order_step("n2 to n1");
+  const OrderStep crashing = *parse_order_step("n2 to n1, crash 1");
   const OfferedStep offered[] = {{oldest}, {other}};
-  ListedOrder order({*order_step_from("c9 asks"), crashing});
+  ListedOrder order({*parse_order_step("c9 asks"), crashing});
   EXPECT_EQ(order.choose(offered), crashing);
   EXPECT_EQ(order.choose(offered), oldest);
 }

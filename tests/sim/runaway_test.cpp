@@ -82,34 +82,34 @@ TEST(Runaway, no_memory_left_ends_the_simulation_and_accuses_no_node) {
 
 // As after a pause: much at once, then time to rest.
 TEST(Runaway, bursts_with_time_between_them_are_no_reason_to_stop) {
-  Runaway runaway(5, 10);
+  RunawayDetector runaway(5, 10);
   std::uint64_t events = 0;
   for (Time now = seconds(1); now < seconds(60); now += milliseconds(100)) {
     for (int burst = 0; burst < 100'000; ++burst) {
       if (++events < runaway.next_look()) continue;
-      ASSERT_TRUE(runaway.gets_on(events, now)) << events;
+      ASSERT_TRUE(runaway.check_progress(events, now)) << events;
     }
   }
 }
 
 TEST(Runaway, a_steady_load_is_borne_up_to_the_limit_only) {
   const auto lasts = [](microseconds step) {  // one event each
-    Runaway runaway(5, 10);
+    RunawayDetector runaway(5, 10);
     std::uint64_t events = 0;
     for (Time now{}; now < seconds(3); now += step) {
       for (int i = 0; i < 10; ++i) {
         ++events;
-        if (events >= runaway.next_look() && !runaway.gets_on(events, now)) return false;
+        if (events >= runaway.next_look() && !runaway.check_progress(events, now)) return false;
       }
     }
     return true;
   };
   EXPECT_TRUE(lasts(microseconds(2))) << "five million a second";
-  Runaway runaway(5, 10);
+  RunawayDetector runaway(5, 10);
   std::uint64_t events = 0;
   bool gets_on = true;
   for (Time now{}; gets_on && now < seconds(3); now += std::chrono::nanoseconds(5)) {
-    if (++events >= runaway.next_look()) gets_on = runaway.gets_on(events, now);
+    if (++events >= runaway.next_look()) gets_on = runaway.check_progress(events, now);
   }
   EXPECT_FALSE(gets_on) << "two hundred million a second";
 }

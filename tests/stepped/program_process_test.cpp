@@ -26,7 +26,7 @@ class Asked {
   }
   std::string answer(milliseconds timeouts) {
     try {
-      process_.ask("question\n", {timeouts, timeouts});
+      process_.send_request("question\n", {timeouts, timeouts});
       return std::string(process_.read_line());
     } catch (const ProgramHangs& error) {
       return error.what();
@@ -34,13 +34,13 @@ class Asked {
   }
   // To all of its processes.
   void signal(int number) const {
-    for (const auto& [process, line] : processes_from({process_.pid()})) {
+    for (const auto& [process, line] : process_tree_of({process_.pid()})) {
       if (process != process_.pid()) ::kill(process, number);
     }
   }
 
  private:
-  WakeUps wake_ups_;
+  PeriodicInterrupts wake_ups_;
   ProgramProcess process_;
 };
 
@@ -80,18 +80,18 @@ TEST(Timeouts, is_less_for_one_that_hung_and_ends_within_a_run) {
   Timeouts timeouts;
   const TimeoutLimits first = timeouts.for_a_step();
   for (int i = 0; i < Timeouts::max_in_a_row; ++i) {
-    EXPECT_FALSE(timeouts.has_ended());
+    EXPECT_FALSE(timeouts.has_given_up());
     timeouts.note_hang(Timeouts::Hang::sleep, "it slept");
   }
-  EXPECT_LT(timeouts.for_a_step().of_sleep, first.of_sleep);
-  EXPECT_EQ(timeouts.for_a_step().of_computing, first.of_computing);
-  EXPECT_TRUE(timeouts.has_ended());
+  EXPECT_LT(timeouts.for_a_step().max_sleep, first.max_sleep);
+  EXPECT_EQ(timeouts.for_a_step().max_cpu_time, first.max_cpu_time);
+  EXPECT_TRUE(timeouts.has_given_up());
   timeouts.begin_run();
-  EXPECT_FALSE(timeouts.has_ended());
+  EXPECT_FALSE(timeouts.has_given_up());
   timeouts.note_hang(Timeouts::Hang::sleep, "it slept");
-  timeouts.note_good_end();
+  timeouts.note_clean_stop();
   timeouts.note_hang(Timeouts::Hang::sleep, "it slept");
-  EXPECT_FALSE(timeouts.has_ended());
+  EXPECT_FALSE(timeouts.has_given_up());
 }
 
 }  // namespace

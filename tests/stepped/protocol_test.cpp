@@ -9,12 +9,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-Effect effect_in(const std::string& line) { return std::get<Effect>(from_program(line, "n1")); }
+Effect effect_in(const std::string& line) {
+  return std::get<Effect>(parse_program_line(line, "n1"));
+}
 
 std::string breach_of(const std::string& line) {
   try {
-    from_program(line, "n1");
-  } catch (const ProtocolBreach& breach) {
+    parse_program_line(line, "n1");
+  } catch (const SteppedProtocolError& breach) {
     return breach.what();
   }
   return "none";
@@ -22,7 +24,7 @@ std::string breach_of(const std::string& line) {
 
 Value said(const Input& input) {
   const std::string line =
-      to_program(7, Clocks(5ns, 6ns), input, {{"slow"}, {{"quorum", 2}}, "set"});
+      encode_program_input(7, Clocks(5ns, 6ns), input, {{"slow"}, {{"quorum", 2}}, "set"});
   EXPECT_EQ(line.find('\n'), line.size() - 1) << line;
   return parse_json(line);
 }
@@ -76,14 +78,14 @@ TEST(SteppedProtocol, every_effect_is_read) {
   const auto event = std::get<TraceEffect>(effect_in(R"({"event":"led","fields":{"term":4}})"));
   EXPECT_EQ(event.event, "led");
   EXPECT_EQ(event.fields, Value::map({{"term", 4}}));
-  EXPECT_EQ(std::get<StepDone>(from_program(R"({"done":12})", "n1")).step, 12u);
+  EXPECT_EQ(std::get<StepDone>(parse_program_line(R"({"done":12})", "n1")).step, 12u);
 }
 
 TEST(SteppedProtocol, a_program_says_by_init_ok_whether_it_can_be_stepped) {
   const auto introduction = [](const std::string& fields) {
     const std::string body = R"({"type":"init_ok","in_reply_to":1)" + fields + "}";
-    return std::get<Introduction>(
-        from_program(R"({"src":"n1","dest":"faultrig","body":)" + body + "}", "n1"));
+    return std::get<InitResponse>(
+        parse_program_line(R"({"src":"n1","dest":"faultrig","body":)" + body + "}", "n1"));
   };
   EXPECT_TRUE(introduction(R"(,"stepped":true)").is_stepped);
   EXPECT_FALSE(introduction("").is_stepped);

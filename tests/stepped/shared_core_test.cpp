@@ -25,7 +25,7 @@ void compute_from(int core, const Places& places, std::atomic<int>& here) {
   CPU_SET(static_cast<std::size_t>(core), &one);
   ASSERT_EQ(::sched_setaffinity(0, sizeof one, &one), 0);
   SharedCore shared;
-  while (!places.are_apart()) here = shared.now();
+  while (!places.are_apart()) here = shared.current_core();
 }
 
 TEST(SharedCore, is_left_by_one_of_two_threads_that_compute) {

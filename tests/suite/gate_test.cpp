@@ -26,79 +26,82 @@ CellResult run_that(int exit_code, Validity verdict) {
   return result;
 }
 
-Standing standing_of(CellResult result, const Expectation& expectation) {
+CellStatus standing_of(CellResult result, const Expectation& expectation) {
   assess(result, expectation, today);
-  return result.standing;
+  return result.status;
 }
 
 TEST(Assessment, without_an_expectation_a_cell_stands_as_its_run_ended) {
-  EXPECT_EQ(standing_of(run_that(0, Validity::valid), {}), Standing::passed);
-  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), {}), Standing::anomaly);
-  EXPECT_EQ(standing_of(run_that(2, Validity::unknown), {}), Standing::unknown);
-  EXPECT_EQ(standing_of(run_that(3, Validity::unknown), {}), Standing::environment);
-  EXPECT_EQ(standing_of(run_that(255, Validity::unknown), {}), Standing::crashed);
-  EXPECT_EQ(standing_of(run_that(139, Validity::unknown), {}), Standing::crashed);
-  EXPECT_EQ(standing_of(run_that(130, Validity::unknown), {}), Standing::not_run);
+  EXPECT_EQ(standing_of(run_that(0, Validity::valid), {}), CellStatus::passed);
+  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), {}), CellStatus::anomaly);
+  EXPECT_EQ(standing_of(run_that(2, Validity::unknown), {}), CellStatus::unknown);
+  EXPECT_EQ(standing_of(run_that(3, Validity::unknown), {}), CellStatus::environment);
+  EXPECT_EQ(standing_of(run_that(255, Validity::unknown), {}), CellStatus::crashed);
+  EXPECT_EQ(standing_of(run_that(139, Validity::unknown), {}), CellStatus::crashed);
+  EXPECT_EQ(standing_of(run_that(130, Validity::unknown), {}), CellStatus::not_run);
 }
 
 TEST(Assessment, a_machine_that_refused_does_not_hide_an_anomaly) {
-  EXPECT_EQ(standing_of(run_that(3, Validity::invalid), {}), Standing::anomaly);
+  EXPECT_EQ(standing_of(run_that(3, Validity::invalid), {}), CellStatus::anomaly);
 }
 
 TEST(Assessment, an_expected_anomaly_is_strict) {
   Expectation expectation;
   expectation.is_anomaly = true;
-  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), Standing::expected);
-  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation), Standing::missing_anomaly);
+  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), CellStatus::expected);
+  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation), CellStatus::missing_anomaly);
   expectation.anomaly = "stale-read";
-  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), Standing::expected);
+  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), CellStatus::expected);
   expectation.anomaly = "lost write";
-  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), Standing::anomaly);
-  EXPECT_EQ(standing_of(run_that(2, Validity::unknown), expectation), Standing::unknown);
+  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), CellStatus::anomaly);
+  EXPECT_EQ(standing_of(run_that(2, Validity::unknown), expectation), CellStatus::unknown);
 }
 
 // Its run is valid and ends with 2.
 TEST(Assessment, what_a_plan_promises_holds_unless_the_suite_expects_something) {
   const CellResult run = run_that(2, Validity::valid);
-  EXPECT_EQ(standing_of(run, {}), Standing::unknown);
+  EXPECT_EQ(standing_of(run, {}), CellStatus::unknown);
   Expectation expectation;
   expectation.is_anomaly = true;
-  EXPECT_EQ(standing_of(run, expectation), Standing::missing_anomaly);
+  EXPECT_EQ(standing_of(run, expectation), CellStatus::missing_anomaly);
 }
 
 TEST(Assessment, a_quarantine_holds_to_its_last_day) {
   Expectation expectation;
   expectation.quarantine = "being mended";
-  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), Standing::quarantined);
-  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation), Standing::passed);
+  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), CellStatus::quarantined);
+  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation), CellStatus::passed);
   expectation.until = "2027-02-28";
-  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), Standing::quarantined);
+  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), CellStatus::quarantined);
   expectation.until = "2027-02-27";
-  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), Standing::anomaly);
+  EXPECT_EQ(standing_of(run_that(1, Validity::invalid), expectation), CellStatus::anomaly);
 }
 
 TEST(Assessment, a_pass_below_a_floor_is_no_pass) {
   Expectation expectation;
-  expectation.floors = {100, 3, 20};
-  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation), Standing::passed);
-  expectation.floors = {101, 0, 0};
-  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation), Standing::too_little);
-  expectation.floors = {0, 4, 0};
-  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation), Standing::too_little);
-  expectation.floors = {0, 0, 21};
-  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation), Standing::too_little);
+  expectation.min_activity = {100, 3, 20};
+  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation), CellStatus::passed);
+  expectation.min_activity = {101, 0, 0};
+  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation),
+            CellStatus::insufficient_activity);
+  expectation.min_activity = {0, 4, 0};
+  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation),
+            CellStatus::insufficient_activity);
+  expectation.min_activity = {0, 0, 21};
+  EXPECT_EQ(standing_of(run_that(0, Validity::valid), expectation),
+            CellStatus::insufficient_activity);
   CellResult calm = run_that(0, Validity::valid);
   calm.faults = "none";
-  EXPECT_EQ(standing_of(calm, expectation), Standing::passed) << "nobody wanted faults there";
+  EXPECT_EQ(standing_of(calm, expectation), CellStatus::passed) << "nobody wanted faults there";
 }
 
-SuiteResults results_with(std::initializer_list<Standing> all) {
+SuiteResults results_with(std::initializer_list<CellStatus> all) {
   SuiteResults results;
   results.digest = "d";
-  for (const Standing standing : all) {
+  for (const CellStatus standing : all) {
     CellResult cell;
     cell.id = "cell" + std::to_string(results.cells.size());
-    cell.standing = standing;
+    cell.status = standing;
     results.cells.push_back(std::move(cell));
   }
   return results;
@@ -106,29 +109,29 @@ SuiteResults results_with(std::initializer_list<Standing> all) {
 
 TEST(Gate, the_worst_cell_decides) {
   EXPECT_EQ(exit_code_of(results_with({})), 4);
-  EXPECT_EQ(exit_code_of(results_with({Standing::passed, Standing::expected})), 0);
-  EXPECT_EQ(exit_code_of(results_with({Standing::passed, Standing::quarantined})), 0);
-  EXPECT_EQ(exit_code_of(results_with({Standing::unknown, Standing::passed})), 2);
-  EXPECT_EQ(exit_code_of(results_with({Standing::too_little, Standing::passed})), 2);
-  EXPECT_EQ(exit_code_of(results_with({Standing::missing_anomaly})), 2);
-  EXPECT_EQ(exit_code_of(results_with({Standing::environment, Standing::unknown})), 3);
-  EXPECT_EQ(exit_code_of(results_with({Standing::crashed, Standing::environment})), 255);
-  EXPECT_EQ(exit_code_of(results_with({Standing::anomaly, Standing::crashed})), 1);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::passed, CellStatus::expected})), 0);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::passed, CellStatus::quarantined})), 0);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::unknown, CellStatus::passed})), 2);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::insufficient_activity, CellStatus::passed})), 2);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::missing_anomaly})), 2);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::environment, CellStatus::unknown})), 3);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::crashed, CellStatus::environment})), 255);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::anomaly, CellStatus::crashed})), 1);
 }
 
 TEST(Gate, what_the_file_lets_pass_does_not_decide) {
-  SuiteResults results = results_with({Standing::unknown, Standing::passed});
+  SuiteResults results = results_with({CellStatus::unknown, CellStatus::passed});
   results.gate.unknown_passes = true;
   EXPECT_EQ(exit_code_of(results), 0);
-  results.cells.at(1).standing = Standing::environment;
+  results.cells.at(1).status = CellStatus::environment;
   EXPECT_EQ(exit_code_of(results), 3);
   results.gate.environment_passes = true;
   EXPECT_EQ(exit_code_of(results), 0);
 }
 
 TEST(Gate, a_spent_budget_passes_unless_nothing_was_run) {
-  EXPECT_EQ(exit_code_of(results_with({Standing::not_run, Standing::passed})), 0);
-  EXPECT_EQ(exit_code_of(results_with({Standing::not_run, Standing::not_run})), 2);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::not_run, CellStatus::passed})), 0);
+  EXPECT_EQ(exit_code_of(results_with({CellStatus::not_run, CellStatus::not_run})), 2);
 }
 
 TEST(Gate, a_shard_without_cells_stops_nothing) {
@@ -139,7 +142,7 @@ TEST(Gate, a_shard_without_cells_stops_nothing) {
 }
 
 TEST(SuiteJson, is_read_as_it_was_written) {
-  SuiteResults results = results_with({Standing::passed, Standing::anomaly});
+  SuiteResults results = results_with({CellStatus::passed, CellStatus::anomaly});
   results.suite = "nightly";
   results.profile = "pr";
   results.seed = 18'446'744'073'709'551'615u;

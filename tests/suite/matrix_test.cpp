@@ -104,7 +104,7 @@ seeds = "1"
   EXPECT_EQ(settings, (Ids{"workload.keys=4", "workload.read_weight=2",
                            "nemesis.partition.duration_ms=500", "target.mode=\"5\""}));
   EXPECT_EQ(cell.fields.at("--consistency"), "causal");
-  EXPECT_EQ(cell.expectation.floors.faults, 3U);
+  EXPECT_EQ(cell.expectation.min_activity.faults, 3U);
   EXPECT_NE(refusal_of("matrix.targets = 'x'\nnemesis.faults = ['kill']").find("axis"),
             std::string::npos);
 }
@@ -161,7 +161,7 @@ TEST(Matrix, an_exception_that_is_about_no_cell_may_be_misspelt) {
   const auto doubts = [&](const std::string& exception, const std::string& rest = "") {
     return read_suite(matrix + "[[matrix.except]]\n" + exception + "expect = \"invalid\"\n" + rest,
                       "s.toml")
-        .doubts;
+        .warnings;
   };
   EXPECT_EQ(doubts("faults = \"partitoin\"\n"),
             Ids{"s.toml:5:1: no cell has faults = \"partitoin\"; did you mean `partition`?"});
@@ -198,10 +198,10 @@ least_faults = 0
                 {"b/clock/seed=1", "b has no clock"}, {"b/clock/seed=2", "b has no clock"}}));
   EXPECT_EQ(suite.cells.size(), 6u);
   EXPECT_FALSE(cell_in(suite, "a/kill/seed=1").expectation.is_anomaly);
-  EXPECT_EQ(cell_in(suite, "a/kill/seed=1").expectation.floors.faults, 2u);
+  EXPECT_EQ(cell_in(suite, "a/kill/seed=1").expectation.min_activity.faults, 2u);
   EXPECT_EQ(cell_in(suite, "a/kill/seed=2").expectation.anomaly, "stale-read");
   EXPECT_EQ(cell_in(suite, "b/kill/seed=2").expectation.until, "2027-03-01");
-  EXPECT_EQ(cell_in(suite, "b/kill/seed=2").expectation.floors.faults, 0u);
+  EXPECT_EQ(cell_in(suite, "b/kill/seed=2").expectation.min_activity.faults, 0u);
 }
 
 TEST(Matrix, a_manifest_has_one_name_however_it_is_written) {

@@ -19,7 +19,7 @@ SuiteResults failed_seeds(std::initializer_list<const char*> seeds) {
     cell.id = std::string("raft_kv/clock/sim/seed=") + seed;
     cell.seed = seed;
     cell.backend = "sim";
-    cell.standing = Standing::anomaly;
+    cell.status = CellStatus::anomaly;
     cell.findings = {"linearizable: stale read"};
     results.cells.push_back(std::move(cell));
   }
@@ -74,24 +74,25 @@ TEST(Selection, fresh_seeds_take_turns_with_those_of_the_file) {
 }
 
 TEST(Selection, what_failed_is_known_until_it_passes) {
-  const auto cell = [](const std::string& id, Standing standing, const std::string& seed = "") {
+  const auto cell = [](const std::string& id, CellStatus standing, const std::string& seed = "") {
     CellResult result;
     result.id = id;
-    result.standing = standing;
+    result.status = standing;
     result.seed = seed;
     return result;
   };
   SuiteResults whole, part, repetitions;
-  whole.cells = {cell("raft_kv/kill/sim/seed=1", Standing::anomaly),
-                 cell("raft_kv/kill/sim/seed=2", Standing::anomaly),
-                 cell("raft_kv/clock/sim/seed=1", Standing::passed),
-                 cell("raft_kv/clock/sim/seed=2", Standing::passed)};
-  part.cells = {cell("raft_kv/kill/sim/seed=1", Standing::passed),
-                cell("raft_kv/kill/sim/seed=2", Standing::not_run)};
-  repetitions.cells = {cell("raft_kv/clock/sim/seed=2/run=1", Standing::unknown),
-                       cell("raft_kv/clock/sim/seed=2/run=2", Standing::passed)};
+  whole.cells = {cell("raft_kv/kill/sim/seed=1", CellStatus::anomaly),
+                 cell("raft_kv/kill/sim/seed=2", CellStatus::anomaly),
+                 cell("raft_kv/clock/sim/seed=1", CellStatus::passed),
+                 cell("raft_kv/clock/sim/seed=2", CellStatus::passed)};
+  part.cells = {cell("raft_kv/kill/sim/seed=1", CellStatus::passed),
+                cell("raft_kv/kill/sim/seed=2", CellStatus::not_run)};
+  repetitions.cells = {cell("raft_kv/clock/sim/seed=2/run=1", CellStatus::unknown),
+                       cell("raft_kv/clock/sim/seed=2/run=2", CellStatus::passed)};
   SuiteResults earlier;
-  for (const SuiteResults* older : {&repetitions, &part, &whole}) add_older(earlier, *older);
+  for (const SuiteResults* older : {&repetitions, &part, &whole})
+    add_older_results(earlier, *older);
   const Suite suite = read_suite(two_faults, "suite.toml");
   const std::vector<Cell> left = not_passed_in(suite.cells, earlier);
   ASSERT_EQ(left.size(), 2u);
@@ -104,7 +105,7 @@ TEST(Selection, a_fresh_seed_that_failed_is_taken_again) {
   SuiteResults earlier;
   earlier.cells.emplace_back();
   earlier.cells.back().id = "raft_kv/seed=fresh1";
-  earlier.cells.back().standing = Standing::anomaly;
+  earlier.cells.back().status = CellStatus::anomaly;
   earlier.cells.back().seed = "4711";
   EXPECT_EQ(not_passed_in(suite.cells, earlier).at(0).seed, 4711u);
 }

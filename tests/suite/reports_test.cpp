@@ -11,15 +11,15 @@
 namespace faultrig {
 namespace {
 
-CellResult reported_cell(const std::string& id, Standing standing, const std::string& reason) {
+CellResult reported_cell(const std::string& id, CellStatus standing, const std::string& reason) {
   CellResult cell;
   cell.id = id;
   cell.target = "raft_kv";
   cell.workload = "register";
-  cell.standing = standing;
+  cell.status = standing;
   cell.reason = reason;
-  if (!is_good_news(standing)) cell.story = "INVALID\n" + reason + "\n";
-  if (standing == Standing::anomaly) cell.fingerprint = "raft_kv register: " + reason;
+  if (!is_passing_status(standing)) cell.story = "INVALID\n" + reason + "\n";
+  if (standing == CellStatus::anomaly) cell.fingerprint = "raft_kv register: " + reason;
   return cell;
 }
 
@@ -27,11 +27,11 @@ SuiteResults reported_suite() {
   SuiteResults results;
   results.suite = "nightly";
   results.exit_code = 1;
-  results.cells = {reported_cell("a/seed=1", Standing::passed, ""),
-                   reported_cell("a/seed=2", Standing::anomaly, "a <b> & \"c\" \x1b[31m % #"),
-                   reported_cell("a/seed=3", Standing::unknown, "spent"),
-                   reported_cell("a/seed=4", Standing::quarantined, "known"),
-                   reported_cell("a/seed=5", Standing::not_run, "the budget ended")};
+  results.cells = {reported_cell("a/seed=1", CellStatus::passed, ""),
+                   reported_cell("a/seed=2", CellStatus::anomaly, "a <b> & \"c\" \x1b[31m % #"),
+                   reported_cell("a/seed=3", CellStatus::unknown, "spent"),
+                   reported_cell("a/seed=4", CellStatus::quarantined, "known"),
+                   reported_cell("a/seed=5", CellStatus::not_run, "the budget ended")};
   return results;
 }
 
@@ -63,7 +63,7 @@ TEST(SuiteJunit, what_the_gate_lets_pass_is_no_error) {
 TEST(SuiteMarkdown, leaves_out_stories_before_it_grows_too_long) {
   SuiteResults results = reported_suite();
   for (int i = 0; i < 500; ++i) {
-    CellResult cell = reported_cell("b/seed=" + std::to_string(i), Standing::anomaly,
+    CellResult cell = reported_cell("b/seed=" + std::to_string(i), CellStatus::anomaly,
                                     "kind " + std::to_string(i));
     cell.story = std::string(10'000, 'x') + "```";
     results.cells.push_back(std::move(cell));
@@ -79,7 +79,7 @@ TEST(SuiteMarkdown, leaves_out_stories_before_it_grows_too_long) {
 TEST(GithubAnnotations, are_five_at_most_and_one_line_each) {
   SuiteResults results = reported_suite();
   for (int i = 0; i < 9; ++i) {
-    results.cells.push_back(reported_cell("c/seed=" + std::to_string(i), Standing::anomaly,
+    results.cells.push_back(reported_cell("c/seed=" + std::to_string(i), CellStatus::anomaly,
                                           "two\nlines: " + std::to_string(i)));
   }
   const std::string text = github_annotations(results);
@@ -89,7 +89,7 @@ TEST(GithubAnnotations, are_five_at_most_and_one_line_each) {
 
 TEST(GithubAnnotations, of_what_the_gate_forgives_are_no_errors) {
   SuiteResults results;
-  results.cells = {reported_cell("a/seed=1", Standing::unknown, "n1 was silent")};
+  results.cells = {reported_cell("a/seed=1", CellStatus::unknown, "n1 was silent")};
   EXPECT_TRUE(github_annotations(results).starts_with("::error title="));
   results.gate.unknown_passes = true;
   EXPECT_TRUE(github_annotations(results).starts_with("::notice title="));
@@ -119,7 +119,7 @@ TEST(SuiteProblems, are_one_where_only_figures_differ) {
   SuiteResults results;
   for (const char* reason : {"n1 was silent after 1.517 s", "n1 was silent after 12 s",
                              "n2 was silent after 1.517 s", "n1 was silent after 3."}) {
-    results.cells.push_back(reported_cell("a", Standing::unknown, reason));
+    results.cells.push_back(reported_cell("a", CellStatus::unknown, reason));
   }
   const std::vector<SuiteProblem> problems = problems_of(results);
   ASSERT_EQ(problems.size(), 3u);
@@ -129,29 +129,29 @@ TEST(SuiteProblems, are_one_where_only_figures_differ) {
 
 TEST(SuiteProblems, of_cells_in_quarantine_are_neither_unknown_nor_errors) {
   SuiteResults results;
-  results.cells = {reported_cell("a/seed=1", Standing::quarantined, "known"),
-                   reported_cell("a/seed=2", Standing::quarantined, "known")};
+  results.cells = {reported_cell("a/seed=1", CellStatus::quarantined, "known"),
+                   reported_cell("a/seed=2", CellStatus::quarantined, "known")};
   ASSERT_EQ(problems_of(results).size(), 1u);
-  EXPECT_EQ(problems_of(results).front().standing, Standing::quarantined);
+  EXPECT_EQ(problems_of(results).front().status, CellStatus::quarantined);
   EXPECT_TRUE(github_annotations(results).starts_with("::notice title="));
   EXPECT_EQ(suite_markdown(results, nullptr, 10'000).find("unknown"), std::string::npos);
 }
 
 TEST(SuiteCounts, are_words_in_the_plural) {
   SuiteResults results;
-  results.cells.assign(2, reported_cell("a", Standing::missing_anomaly, "valid"));
-  EXPECT_EQ(counts_in_words(results), "2 without the expected anomaly");
-  results.cells.assign(2, reported_cell("a", Standing::anomaly, "stale read"));
-  results.cells.push_back(reported_cell("a", Standing::missing_anomaly, "valid"));
-  EXPECT_EQ(counts_in_words(results), "2 invalid, 1 without the expected anomaly");
+  results.cells.assign(2, reported_cell("a", CellStatus::missing_anomaly, "valid"));
+  EXPECT_EQ(describe_cell_counts(results), "2 without the expected anomaly");
+  results.cells.assign(2, reported_cell("a", CellStatus::anomaly, "stale read"));
+  results.cells.push_back(reported_cell("a", CellStatus::missing_anomaly, "valid"));
+  EXPECT_EQ(describe_cell_counts(results), "2 invalid, 1 without the expected anomaly");
 }
 
 TEST(SuiteChanges, tell_what_is_new_by_cell_and_by_problem) {
   const SuiteResults before = reported_suite();
   SuiteResults after = before;
-  after.cells.at(0) = reported_cell("a/seed=1", Standing::anomaly, "lost write");
-  after.cells.at(2) = reported_cell("a/seed=3", Standing::passed, "");
-  after.cells.push_back(reported_cell("a/seed=6", Standing::passed, ""));
+  after.cells.at(0) = reported_cell("a/seed=1", CellStatus::anomaly, "lost write");
+  after.cells.at(2) = reported_cell("a/seed=3", CellStatus::passed, "");
+  after.cells.push_back(reported_cell("a/seed=6", CellStatus::passed, ""));
   const SuiteChanges changes = changes_between(before, after);
   ASSERT_EQ(changes.worse.size(), 1u);
   EXPECT_EQ(changes.worse.at(0).after->id, "a/seed=1");
@@ -170,17 +170,18 @@ TEST(SuiteChanges, have_a_new_anomaly_where_none_was_known) {
     new_results.cells = {after};
     return has_new_anomaly(changes_between(old_results, new_results));
   };
-  const CellResult anomaly = reported_cell("a", Standing::anomaly, "stale read");
+  const CellResult anomaly = reported_cell("a", CellStatus::anomaly, "stale read");
   CellResult in_quarantine = anomaly;
-  in_quarantine.standing = Standing::quarantined;
-  for (const Standing standing : {Standing::passed, Standing::unknown, Standing::environment,
-                                  Standing::crashed, Standing::not_run}) {
+  in_quarantine.status = CellStatus::quarantined;
+  for (const CellStatus standing :
+       {CellStatus::passed, CellStatus::unknown, CellStatus::environment, CellStatus::crashed,
+        CellStatus::not_run}) {
     EXPECT_TRUE(is_new(reported_cell("a", standing, "before"), anomaly)) << to_string(standing);
   }
-  EXPECT_TRUE(is_new(reported_cell("a", Standing::anomaly, "lost write"), anomaly));
+  EXPECT_TRUE(is_new(reported_cell("a", CellStatus::anomaly, "lost write"), anomaly));
   EXPECT_FALSE(is_new(anomaly, anomaly));
   EXPECT_FALSE(is_new(in_quarantine, anomaly));
-  EXPECT_FALSE(is_new(anomaly, reported_cell("a", Standing::unknown, "spent")));
+  EXPECT_FALSE(is_new(anomaly, reported_cell("a", CellStatus::unknown, "spent")));
 }
 
 }  // namespace

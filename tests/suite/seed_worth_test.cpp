@@ -16,7 +16,7 @@ struct TwoCombinations : testing::Test {
     std::iota(numbers.begin(), numbers.end(), std::size_t{0});
     for (const std::size_t i : numbers) cells[i].cell.target = i % 2 == 0 ? "dull" : "lively";
   }
-  static std::vector<std::size_t> run_some(const SimulatedCells& from, std::size_t most) {
+  static std::vector<std::size_t> run_some(const SimulatedCellQueue& from, std::size_t most) {
     std::vector<std::size_t> taken;
     while (taken.size() < most) {
       const std::optional<std::size_t> cell = from.take();
@@ -33,8 +33,8 @@ struct TwoCombinations : testing::Test {
 
 TEST_F(TwoCombinations, seeds_that_show_nothing_new_wait_for_the_others) {
   cells[40].cell.comes_first = true;
-  const SeedWorth worth(cells);
-  const SimulatedCells simulated(numbers, &worth);
+  const SeedPriorities worth(cells);
+  const SimulatedCellQueue simulated(numbers, &worth);
   std::vector<std::size_t> taken = run_some(simulated, 37);
   EXPECT_EQ(std::ranges::count_if(taken, [](std::size_t cell) { return cell % 2 == 1; }), 30);
   EXPECT_EQ(std::ranges::count(taken, 40u), 1);
@@ -45,8 +45,8 @@ TEST_F(TwoCombinations, seeds_that_show_nothing_new_wait_for_the_others) {
 }
 
 TEST_F(TwoCombinations, those_that_wait_are_among_what_is_left) {
-  const SeedWorth worth(cells);
-  const SimulatedCells simulated(numbers, &worth);
+  const SeedPriorities worth(cells);
+  const SimulatedCellQueue simulated(numbers, &worth);
   std::vector<std::size_t> taken = run_some(simulated, 25);
   for (const std::size_t cell : simulated.take_all()) taken.push_back(cell);
   std::ranges::sort(taken);
@@ -55,7 +55,7 @@ TEST_F(TwoCombinations, those_that_wait_are_among_what_is_left) {
 }
 
 TEST_F(TwoCombinations, without_a_budget_they_keep_their_order) {
-  EXPECT_EQ(run_some(SimulatedCells(numbers, nullptr), count), numbers);
+  EXPECT_EQ(run_some(SimulatedCellQueue(numbers, nullptr), count), numbers);
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ SuiteResults times_of(const std::vector<Cell>& cells) {
   for (std::size_t i = 0; i < cells.size(); i += 2) {
     CellResult cell;
     cell.id = cells[i].id;
-    cell.standing = Standing::passed;
+    cell.status = CellStatus::passed;
     cell.seconds = static_cast<double>(i % 17);
     times.cells.push_back(std::move(cell));
   }
@@ -100,7 +100,8 @@ SuiteResults random_results(Random& random, std::size_t cells) {
   for (const Cell& cell : some_cells(cells)) {
     CellResult result;
     result.id = cell.id;
-    result.standing = static_cast<Standing>(random.below(random.below(2) == 0 ? 2 : standings));
+    result.status =
+        static_cast<CellStatus>(random.below(random.below(2) == 0 ? 2 : cell_status_count));
     result.seconds = static_cast<double>(random.below(10));
     results.cells.push_back(std::move(result));
   }
@@ -119,7 +120,7 @@ SuiteResults part_of(const SuiteResults& whole, const Shard& shard) {
 }
 
 SuiteResults merge_all(std::vector<SuiteResults> parts) {
-  refuse_unlike(parts, std::vector<std::string>(parts.size(), "part"));
+  require_mergeable(parts, std::vector<std::string>(parts.size(), "part"));
   return merged(std::move(parts));
 }
 
@@ -159,12 +160,12 @@ TEST(Merge, a_second_attempt_at_a_killed_shard_fills_its_gaps) {
   SuiteResults killed = random_results(random, 2);
   killed.gate = {};
   killed.interrupted = "interrupted by SIGTERM";
-  killed.cells[0].standing = Standing::passed;
-  killed.cells[1].standing = Standing::not_run;
+  killed.cells[0].status = CellStatus::passed;
+  killed.cells[1].status = CellStatus::not_run;
   EXPECT_EQ(exit_code_of(killed), 130);
   SuiteResults second = killed;
   second.interrupted.clear();
-  second.cells[1].standing = Standing::passed;
+  second.cells[1].status = CellStatus::passed;
   EXPECT_EQ(merge_all({killed, second}).exit_code, 0);
   EXPECT_EQ(merge_all({second, killed}).exit_code, 0);
 }
@@ -193,11 +194,11 @@ TEST(Merge, refuses_what_is_of_another_suite) {
 }
 
 TEST(Order, numbers_in_ids_count_as_numbers) {
-  EXPECT_TRUE(comes_before("a/seed=2", "a/seed=10"));
-  EXPECT_FALSE(comes_before("a/seed=10", "a/seed=2"));
-  EXPECT_TRUE(comes_before("a/seed=2", "a/seed=2/run=1"));
-  EXPECT_TRUE(comes_before("a01", "a1") != comes_before("a1", "a01"));
-  EXPECT_FALSE(comes_before("a", "a"));
+  EXPECT_TRUE(cell_id_less("a/seed=2", "a/seed=10"));
+  EXPECT_FALSE(cell_id_less("a/seed=10", "a/seed=2"));
+  EXPECT_TRUE(cell_id_less("a/seed=2", "a/seed=2/run=1"));
+  EXPECT_TRUE(cell_id_less("a01", "a1") != cell_id_less("a1", "a01"));
+  EXPECT_FALSE(cell_id_less("a", "a"));
 }
 
 }  // namespace

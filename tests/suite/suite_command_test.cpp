@@ -84,7 +84,7 @@ TEST(Suite, an_anomaly_fails_it_and_tells_its_story) {
   const auto result = faultrig({"suite"}, folder.path());
   EXPECT_EQ(result.exit_code, 1) << result.output;
   const SuiteResults results = results_in(folder.path());
-  const auto bad = bad_news(results);
+  const auto bad = failing_cells(results);
   ASSERT_FALSE(bad.empty());
   EXPECT_TRUE(fs::exists(folder.path() / "suites/latest" / bad.front()->page));
   const std::string junit = read_file(folder.path() / "suites/latest/junit.xml");
@@ -99,7 +99,7 @@ TEST(Suite, an_expected_anomaly_passes_and_its_absence_does_not) {
   folder.write("found.toml", planted + "[gate]\nmissing_anomaly = \"pass\"\n" +
                                  "[[matrix.except]]\ntarget = \"raft_kv\"\nexpect = \"invalid\"\n");
   EXPECT_EQ(faultrig({"suite", "found.toml"}, folder.path()).exit_code, 0);
-  EXPECT_GT(count_of(results_in(folder.path()), Standing::expected), 0u);
+  EXPECT_GT(count_of(results_in(folder.path()), CellStatus::expected), 0u);
   folder.write("absent.toml", clean + "[[matrix.except]]\nseed = 2\nexpect = \"invalid\"\n");
   const auto absent = faultrig({"suite", "absent.toml"}, folder.path());
   EXPECT_EQ(absent.exit_code, 2) << absent.output;
@@ -191,7 +191,7 @@ std::size_t lines_in(const fs::path& file) {
 std::vector<std::string> verdicts_of(const SuiteResults& results) {
   std::vector<std::string> verdicts;
   for (const CellResult& cell : results.cells) {
-    verdicts.push_back(cell.id + " " + std::string(to_string(cell.standing)) + " " +
+    verdicts.push_back(cell.id + " " + std::string(to_string(cell.status)) + " " +
                        std::to_string(cell.operations));
   }
   return verdicts;
@@ -230,7 +230,7 @@ TEST(Suite, two_at_once_have_folders_of_their_own) {
   EXPECT_EQ(other.wait().exit_code, 0);
   for (const char* name : {"0001-suite", "0002-suite"}) {
     const fs::path file = folder.path() / "suites" / name / "suite.json";
-    EXPECT_EQ(count_of(read_suite_json(read_file(file), name), Standing::passed), 4u);
+    EXPECT_EQ(count_of(read_suite_json(read_file(file), name), CellStatus::passed), 4u);
   }
 }
 

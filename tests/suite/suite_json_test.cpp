@@ -32,7 +32,7 @@ CellResult random_cell(Random& random) {
                                &cell.updates_under_faults}) {
     *count = random.below(std::uint64_t{1} << random.below(62));
   }
-  cell.standing = static_cast<Standing>(random.below(standings));
+  cell.status = static_cast<CellStatus>(random.below(cell_status_count));
   cell.verdict = static_cast<Validity>(random.below(3));
   cell.exit_code = static_cast<int>(random.below(256));
   cell.tries = static_cast<int>(random.below(3));

@@ -38,7 +38,7 @@ TEST(SuiteRun, a_run_that_crashes_costs_its_cell_alone) {
   const auto results = results_of({"kill -SEGV $$", "echo no memory >&2; exit 255"});
   ASSERT_EQ(results.size(), 2u);
   for (const CellResult& result : results) {
-    EXPECT_EQ(result.standing, Standing::crashed);
+    EXPECT_EQ(result.status, CellStatus::crashed);
     EXPECT_EQ(result.tries, 1);
   }
   EXPECT_EQ(results[0].exit_code, 128 + 11);
@@ -48,7 +48,7 @@ TEST(SuiteRun, a_run_that_crashes_costs_its_cell_alone) {
 TEST(SuiteRun, what_the_machine_refuses_is_tried_twice) {
   const auto results = results_of({"echo there is no room; exit 3"});
   ASSERT_EQ(results.size(), 1u);
-  EXPECT_EQ(results[0].standing, Standing::environment);
+  EXPECT_EQ(results[0].status, CellStatus::environment);
   EXPECT_EQ(results[0].tries, 2);
 }
 

@@ -165,7 +165,7 @@ TEST(SuiteTrouble, a_failing_cell_without_a_folder_is_told_as_with_one) {
   EXPECT_EQ(faultrig({"suite", "--keep-all"}, folder.path()).exit_code, 1);
   SuiteResults brief = results_of_folder(folder.path() / "suites/0001-suite");
   SuiteResults whole = results_of_folder(folder.path() / "suites/0002-suite");
-  EXPECT_GT(count_of(brief, Standing::anomaly), 5u);
+  EXPECT_GT(count_of(brief, CellStatus::anomaly), 5u);
   std::map<std::string, int> folders, anomalies;  // by what their runs show
   for (const CellResult& cell : brief.cells) {
     ++anomalies[cell.fingerprint];
@@ -198,7 +198,7 @@ TEST(SuiteTrouble, an_expected_anomaly_may_take_several_seeds) {
                                   "attempts = 3\n");
   EXPECT_EQ(faultrig({"suite", "absent.toml"}, folder.path()).exit_code, 2);
   const CellResult missed = results_of_folder(folder.path() / "suites/latest").cells.at(1);
-  EXPECT_EQ(missed.standing, Standing::missing_anomaly);
+  EXPECT_EQ(missed.status, CellStatus::missing_anomaly);
   EXPECT_EQ(missed.tries, 3);
   EXPECT_FALSE(missed.page.empty()) << "there is something to look at";
 }
@@ -215,7 +215,7 @@ TEST(SuiteTrouble, cells_that_miss_their_anomaly_are_tried_again_each_in_its_tur
   const SuiteResults results = results_of_folder(folder.path() / "suites/latest");
   EXPECT_EQ(results.cells.size(), 24u);
   for (const CellResult& cell : results.cells) {
-    EXPECT_EQ(cell.standing, Standing::missing_anomaly) << cell.id;
+    EXPECT_EQ(cell.status, CellStatus::missing_anomaly) << cell.id;
     EXPECT_EQ(cell.tries, 3) << cell.id;
   }
 }
@@ -257,8 +257,8 @@ TEST(SuiteTrouble, a_full_disk_loses_no_cell_that_has_finished) {
   EXPECT_FALSE(holds(result.output, "0002-suite")) << "it began anew: " << result.output;
   const SuiteResults results = results_of_folder(folder.path());
   EXPECT_EQ(results.cells.size(), 12u);
-  EXPECT_EQ(count_of(results, Standing::not_run), 0u);
-  EXPECT_EQ(count_of(results, Standing::environment), 0u);
+  EXPECT_EQ(count_of(results, CellStatus::not_run), 0u);
+  EXPECT_EQ(count_of(results, CellStatus::environment), 0u);
 }
 
 TEST(SuiteTrouble, a_shard_that_was_killed_goes_on_where_it_was) {
@@ -295,7 +295,7 @@ TEST(SuiteTrouble, a_shard_that_was_killed_goes_on_where_it_was) {
   ASSERT_EQ(merged.cells.size(), alone.cells.size());
   for (std::size_t i = 0; i < alone.cells.size(); ++i) {
     EXPECT_EQ(merged.cells[i].id, alone.cells[i].id);
-    EXPECT_EQ(merged.cells[i].standing, alone.cells[i].standing) << alone.cells[i].id;
+    EXPECT_EQ(merged.cells[i].status, alone.cells[i].status) << alone.cells[i].id;
     EXPECT_EQ(merged.cells[i].operations, alone.cells[i].operations) << alone.cells[i].id;
   }
 }
@@ -313,7 +313,7 @@ std::map<std::string, CellResult> results_of_copies(const fs::path& suite) {
   std::error_code none;
   for (const auto& entry : fs::directory_iterator(suite / "cells", none)) {
     if (entry.path().extension() != ".jsonl") continue;
-    for (CellResult& one : results_of_copy(entry.path())) results[one.id] = std::move(one);
+    for (CellResult& one : read_worker_results(entry.path())) results[one.id] = std::move(one);
   }
   return results;
 }
@@ -377,8 +377,8 @@ TEST(SuiteTrouble, a_cell_that_is_killed_costs_that_cell) {
   ::kill(std::stoi(child), SIGKILL);
   EXPECT_EQ(suite.wait().exit_code, 255);
   const SuiteResults results = results_of_folder(folder.path() / "suites/latest");
-  EXPECT_EQ(count_of(results, Standing::passed), 2u);
-  EXPECT_EQ(count_of(results, Standing::crashed), 1u);
+  EXPECT_EQ(count_of(results, CellStatus::passed), 2u);
+  EXPECT_EQ(count_of(results, CellStatus::crashed), 1u);
 }
 
 }  // namespace

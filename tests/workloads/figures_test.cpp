@@ -7,17 +7,19 @@
 namespace faultrig {
 namespace {
 
-Figures wait_of(std::vector<double> samples) { return {{"wait", {0, 0, std::move(samples)}}}; }
+ScriptMetrics wait_of(std::vector<double> samples) {
+  return {{"wait", {0, 0, std::move(samples)}}};
+}
 
-std::vector<FigureLimit> limit(const char* figure, const char* kind, Value bound) {
+std::vector<ScriptMetricLimit> limit(const char* figure, const char* kind, Value bound) {
   return read_limits(Value::map({{figure, Value::map({{kind, std::move(bound)}})}}));
 }
 
 TEST(Figures, shares_and_samples_of_many_runs_add_up) {
-  Figures all;
-  add_figures({{"refused", {1, 10, {}}}}, all);
-  add_figures({{"refused", {5, 10, {}}}}, all);
-  EXPECT_EQ(words_of_figure(all["refused"]), "0.3");
+  ScriptMetrics all;
+  merge_script_metrics({{"refused", {1, 10, {}}}}, all);
+  merge_script_metrics({{"refused", {5, 10, {}}}}, all);
+  EXPECT_EQ(format_script_metric(all["refused"]), "0.3");
   EXPECT_EQ(judge_limits(all, limit("refused", "most", 0.3), false).validity, Validity::valid);
   const Verdict over = judge_limits(all, limit("refused", "most", 0.2), false);
   EXPECT_EQ(over.validity, Validity::invalid);
@@ -40,7 +42,8 @@ TEST(Figures, a_percentile_leaves_out_the_rest) {
 
 TEST(Figures, one_run_convicts_nobody_and_silence_is_no_proof) {
   EXPECT_EQ(judge_limits(wait_of({7}), limit("wait", "most", 6), true).validity, Validity::unknown);
-  for (const Figures& none : {Figures(), wait_of({}), Figures{{"wait", {0, 0, {}}}}}) {
+  for (const ScriptMetrics& none :
+       {ScriptMetrics(), wait_of({}), ScriptMetrics{{"wait", {0, 0, {}}}}}) {
     EXPECT_EQ(judge_limits(none, limit("wait", "most", 6), false).validity, Validity::unknown);
   }
 }

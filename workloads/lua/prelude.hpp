@@ -4,7 +4,7 @@
 
 namespace faultrig {
 
-inline constexpr const char* workload_words = R"lua(
+inline constexpr const char* lua_workload_prelude = R"lua(
 local seed = math.randomseed
 local accusations, doubts, figures, faults = {}, {}, {}, {}
 

@@ -81,12 +81,12 @@ void take_accusations(const Value& said, std::span<const Operation> operations,
   }
 }
 
-Figures figures_in(const Value& said) {
-  Figures figures;
+ScriptMetrics figures_in(const Value& said) {
+  ScriptMetrics figures;
   const Value* const all = said.find("figures");
   if (all == nullptr || !all->is_map()) return figures;
   for (const auto& [name, one] : all->as_map()) {
-    Figure& figure = figures[name];
+    ScriptMetric& figure = figures[name];
     figure.part = number_of(*one.find("part"));
     figure.whole = number_of(*one.find("whole"));
     for (const Value& value : one.list_or_empty("samples")) {
@@ -101,8 +101,9 @@ double as_number(const Value& value) {
                                               : value.as_real();
 }
 
-FigureLimit read_limit(const std::string& figure, const std::string& kind, const Value& bound) {
-  FigureLimit limit{figure, kind};
+ScriptMetricLimit read_limit(const std::string& figure, const std::string& kind,
+                             const Value& bound) {
+  ScriptMetricLimit limit{figure, kind};
   if (!bound.is_number()) {
     throw std::invalid_argument(fmt::format("limit `{}` of `{}` is not a number", kind, figure));
   }
@@ -130,26 +131,26 @@ double percentile_of(std::vector<double> samples, double percent) {
   return *at;
 }
 
-bool has_figure(const Figure& figure) { return !figure.samples.empty() || figure.whole > 0; }
+bool has_figure(const ScriptMetric& figure) { return !figure.samples.empty() || figure.whole > 0; }
 
 // What is checked against the limit.
-double measured(const Figure& figure, const FigureLimit& limit) {
+double measured(const ScriptMetric& figure, const ScriptMetricLimit& limit) {
   if (figure.samples.empty()) return figure.part / figure.whole;
   return limit.kind == "least" ? *std::ranges::min_element(figure.samples)
                                : percentile_of(figure.samples, limit.percentile);
 }
 
-std::string words_of_excess(const FigureLimit& limit, double found) {
+std::string words_of_excess(const ScriptMetricLimit& limit, double found) {
   const bool is_percentile = limit.kind != "most" && limit.kind != "least";
   return is_percentile ? fmt::format("{:g} % of `{}` are within {:.4g}, and the limit is {:g}",
-                                     limit.percentile, limit.figure, found, limit.bound)
-                       : fmt::format("`{}` is {:.4g}, and its limit is at {} {:g}", limit.figure,
+                                     limit.percentile, limit.metric, found, limit.bound)
+                       : fmt::format("`{}` is {:.4g}, and its limit is at {} {:g}", limit.metric,
                                      found, limit.kind, limit.bound);
 }
 
 }  // namespace
 
-ScriptedJudge::ScriptedJudge(ScriptFile file, std::vector<FigureLimit> limits)
+ScriptedJudge::ScriptedJudge(ScriptFile file, std::vector<ScriptMetricLimit> limits)
     : file_(std::move(file)), limits_(std::move(limits)) {
   about_run_ = {{"faults", Value(Value::List())}, {"nodes", Value(Value::List())}};
 }
@@ -168,11 +169,11 @@ void ScriptedJudge::learn(const RunRecord& record) {
 
 Verdict ScriptedJudge::check(const History& history, const CheckBudget& budget) const {
   const std::span<const Operation> operations = history.operations();
-  figures_.clear();
+  metrics_.clear();
   PropertyFindings findings;
   try {
     const ScriptLimits limits{max_checker_steps, static_cast<std::int64_t>(budget.bytes)};
-    const auto script = open_script(file_, workload_words, limits);
+    const auto script = open_script(file_, lua_workload_prelude, limits);
     Value::List all;
     all.reserve(operations.size());
     for (const Operation& operation : operations) {
@@ -187,11 +188,11 @@ Verdict ScriptedJudge::check(const History& history, const CheckBudget& budget) 
     for (const Value& doubt : said.list_or_empty("doubts")) {
       findings.leave_open(doubt.is_string() ? doubt.as_string() : doubt.to_string());
     }
-    figures_ = figures_in(said);
+    metrics_ = figures_in(said);
   } catch (const ScriptError& error) {
     findings.leave_open(error.what());
   }
-  return std::move(findings).verdict(name(), "by " + file_.name, words_of_figures(figures_));
+  return std::move(findings).verdict(name(), "by " + file_.name, format_script_metrics(metrics_));
 }
 
 ScriptedJudge* scripted_judge_of(std::span<const std::unique_ptr<Checker>> checkers) {
@@ -201,8 +202,8 @@ ScriptedJudge* scripted_judge_of(std::span<const std::unique_ptr<Checker>> check
   return nullptr;
 }
 
-std::vector<FigureLimit> read_limits(const Value& limits) {
-  std::vector<FigureLimit> all;
+std::vector<ScriptMetricLimit> read_limits(const Value& limits) {
+  std::vector<ScriptMetricLimit> all;
   const bool is_empty = limits.is_nil() || (limits.is_list() && limits.as_list().empty());
   if (is_empty) return all;
   if (!limits.is_map())
@@ -219,16 +220,16 @@ std::vector<FigureLimit> read_limits(const Value& limits) {
   return all;
 }
 
-void add_figures(const Figures& more, Figures& all) {
+void merge_script_metrics(const ScriptMetrics& more, ScriptMetrics& all) {
   for (const auto& [name, figure] : more) {
-    Figure& sum = all[name];
+    ScriptMetric& sum = all[name];
     sum.part += figure.part;
     sum.whole += figure.whole;
     sum.samples.insert(sum.samples.end(), figure.samples.begin(), figure.samples.end());
   }
 }
 
-std::optional<std::string> words_of_figure(const Figure& figure) {
+std::optional<std::string> format_script_metric(const ScriptMetric& figure) {
   if (!has_figure(figure)) return std::nullopt;
   if (figure.samples.empty()) return fmt::format("{:.4g}", figure.part / figure.whole);
   return fmt::format("half within {:.4g}, 99 % within {:.4g}, {} samples",
@@ -236,25 +237,26 @@ std::optional<std::string> words_of_figure(const Figure& figure) {
                      figure.samples.size());
 }
 
-std::vector<std::pair<std::string, std::string>> words_of_figures(const Figures& figures) {
+std::vector<std::pair<std::string, std::string>> format_script_metrics(
+    const ScriptMetrics& figures) {
   std::vector<std::pair<std::string, std::string>> all;
   for (const auto& [name, figure] : figures) {
-    all.emplace_back(name, words_of_figure(figure).value_or("nothing to measure"));
+    all.emplace_back(name, format_script_metric(figure).value_or("nothing to measure"));
   }
   return all;
 }
 
-Verdict judge_limits(const Figures& figures, const std::vector<FigureLimit>& limits,
+Verdict judge_limits(const ScriptMetrics& figures, const std::vector<ScriptMetricLimit>& limits,
                      bool is_alone) {
   Verdict verdict;
   verdict.checker = limits_verdict;
   verdict.procedure = is_alone ? "over this run alone" : "over all runs";
   verdict.validity = Validity::valid;
-  for (const FigureLimit& limit : limits) {
-    const auto figure = figures.find(limit.figure);
+  for (const ScriptMetricLimit& limit : limits) {
+    const auto figure = figures.find(limit.metric);
     if (figure == figures.end() || !has_figure(figure->second)) {
       verdict.validity = worst(verdict.validity, Validity::unknown);
-      verdict.reasons.push_back(fmt::format("`{}` was not measured", limit.figure));
+      verdict.reasons.push_back(fmt::format("`{}` was not measured", limit.metric));
       continue;
     }
     const double found = measured(figure->second, limit);

@@ -21,15 +21,15 @@
 namespace faultrig {
 
 // A metric that a script has recorded: either a ratio (part / whole) or a list of samples.
-struct Figure {
+struct ScriptMetric {
   double part = 0, whole = 0;
   std::vector<double> samples;
 };
-using Figures = std::map<std::string, Figure>;
+using ScriptMetrics = std::map<std::string, ScriptMetric>;
 
 // A bound that a metric must satisfy.
-struct FigureLimit {
-  std::string figure;  // the name of the metric
+struct ScriptMetricLimit {
+  std::string metric;  // the name of the metric
   // "most" or "least" bounds the ratio or every sample. A name such as "p99" bounds that
   // percentile.
   std::string kind;
@@ -39,22 +39,24 @@ struct FigureLimit {
 
 // Parses limits such as {"seconds to a ticket": {"p99": 0.5}}. Throws std::invalid_argument with
 // the reason.
-std::vector<FigureLimit> read_limits(const Value& limits);
+std::vector<ScriptMetricLimit> read_limits(const Value& limits);
 
 // Merges the metrics in `more` into `all`.
-void add_figures(const Figures& more, Figures& all);
+void merge_script_metrics(const ScriptMetrics& more, ScriptMetrics& all);
 
 // Formats a metric as its ratio, or as its median, 99th percentile and number of samples. Returns
 // nullopt if nothing was measured.
-std::optional<std::string> words_of_figure(const Figure& figure);
+std::optional<std::string> format_script_metric(const ScriptMetric& figure);
 
 // Returns the name and formatted value of each metric, for reports.
-std::vector<std::pair<std::string, std::string>> words_of_figures(const Figures& figures);
+std::vector<std::pair<std::string, std::string>> format_script_metrics(
+    const ScriptMetrics& figures);
 
 // Returns invalid if a limit is exceeded, and unknown if its metric was not measured. `is_alone`
 // means that the metrics come from a single run, which is too small a sample: it gives unknown
 // instead of invalid.
-Verdict judge_limits(const Figures& figures, const std::vector<FigureLimit>& limits, bool is_alone);
+Verdict judge_limits(const ScriptMetrics& figures, const std::vector<ScriptMetricLimit>& limits,
+                     bool is_alone);
 
 inline constexpr const char* limits_verdict = "limits";
 
@@ -68,21 +70,21 @@ class ScriptedJudge final : public Checker {
  public:
   static constexpr const char* verdict_name = "judge";
 
-  ScriptedJudge(ScriptFile file, std::vector<FigureLimit> limits);
+  ScriptedJudge(ScriptFile file, std::vector<ScriptMetricLimit> limits);
   std::string name() const override { return verdict_name; }
   Verdict check(const History& history, const CheckBudget& budget) const override;
 
   // Passes the run's nodes, faults and phase times to later checks. Otherwise they see no faults.
   void learn(const RunRecord& record);
   // Returns the metrics of the last history that was checked.
-  const Figures& figures() const { return figures_; }
-  const std::vector<FigureLimit>& limits() const { return limits_; }
+  const ScriptMetrics& figures() const { return metrics_; }
+  const std::vector<ScriptMetricLimit>& limits() const { return limits_; }
 
  private:
   ScriptFile file_;
-  std::vector<FigureLimit> limits_;
+  std::vector<ScriptMetricLimit> limits_;
   Value::Map about_run_;
-  mutable Figures figures_;
+  mutable ScriptMetrics metrics_;
 };
 
 // Returns the Lua checker among `checkers`, or nullptr if there is none.

@@ -26,7 +26,7 @@ constexpr const char* where_to_read = "docs/workloads-in-a-file.md shows how to 
 struct AboutScript {
   ScriptFile file;
   std::vector<std::string> reads;
-  std::vector<FigureLimit> limits;
+  std::vector<ScriptMetricLimit> limits;
   Duration quiet{};
   bool has_checker = false;
 };
@@ -43,7 +43,7 @@ Duration read_quiet(const Value* quiet, const ScriptFile& file) {
 }
 
 AboutScript read_about(ScriptFile file) {
-  const Value said = open_script(file, workload_words)->call("faultrig_about", {});
+  const Value said = open_script(file, lua_workload_prelude)->call("faultrig_about", {});
   if (said.field_or_nil("asks") != Value(true)) {
     throw ScriptError(
         file.name, 0,
@@ -101,7 +101,7 @@ Workload make_scripted_workload(const AboutScript& about, const WorkloadSettings
   workload.main = main_phase(settings, ScriptedClients::load(clients));
   workload.probe = ScriptedClients::load(clients);
   if (read_final_reads(plan.workload_options)) {
-    workload.final = ScriptedClients::last_requests(clients, about.quiet, settings.settle);
+    workload.final = ScriptedClients::final_requests(clients, about.quiet, settings.settle);
   }
   auto activity = std::make_unique<ActivityChecker>(required_kinds(settings, {}));
   if (about.has_checker) {
@@ -197,7 +197,7 @@ struct ScriptedClients::Run {
     if (!failure.empty()) return {};
     try {
       if (script == nullptr) {
-        script = open_script(file, workload_words);
+        script = open_script(file, lua_workload_prelude);
         const std::array<Value, 2> seed = {Value(random.below(INT64_MAX)),
                                            Value(random.below(INT64_MAX))};
         script->call("faultrig_begin", seed);
@@ -273,8 +273,8 @@ GeneratorPtr ScriptedClients::load(std::shared_ptr<ScriptedClients> clients) {
   return std::make_unique<Load>(std::move(clients));
 }
 
-GeneratorPtr ScriptedClients::last_requests(const std::shared_ptr<ScriptedClients>& clients,
-                                            Duration quiet, Duration timeout) {
+GeneratorPtr ScriptedClients::final_requests(const std::shared_ptr<ScriptedClients>& clients,
+                                             Duration quiet, Duration timeout) {
   FinalPhase last;
   last.steps = [clients](std::size_t place, std::size_t) {
     Run& run = *clients->run_;

@@ -65,8 +65,8 @@ class ScriptedClients {
   static GeneratorPtr load(std::shared_ptr<ScriptedClients> clients);
   // Returns the generator for the final requests. They start `quiet` after healing, and each is
   // retried until it succeeds or `timeout` has passed.
-  static GeneratorPtr last_requests(const std::shared_ptr<ScriptedClients>& clients, Duration quiet,
-                                    Duration timeout);
+  static GeneratorPtr final_requests(const std::shared_ptr<ScriptedClients>& clients,
+                                     Duration quiet, Duration timeout);
 
  private:
   class Load;

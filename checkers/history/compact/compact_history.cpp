@@ -41,7 +41,7 @@ class HistoryExpander {
 
  private:
   const std::string& text_in(ValueCell cell) const {
-    return history_.values.constants()[cell.place()].as_string();
+    return history_.values.constants()[cell.index()].as_string();
   }
 
   const CompactHistory& history_;
@@ -58,7 +58,7 @@ Value CompactHistory::value_of(ValueCell cell) const {
   list.reserve(all.size());
   for (const CompactStep& step : all) {
     Value::List parts(3);
-    parts[0] = values.value_of(step.word());
+    parts[0] = values.value_of(step.name_cell());
     parts[1] = values.value_of(step.key);
     if (!step.is_read() || cell.is(ValueCell::Tag::transaction)) {
       parts[2] = step.kind == CompactStep::Kind::read_list ? values.list_value(list_of(step))
@@ -90,7 +90,7 @@ History sample_of(const CompactHistory& history, std::size_t count) {
   for (std::size_t i = 0; i < history.operations.size(); ++i) {
     const CompactOperation& operation = history.operations[i];
     const std::size_t kind =
-        operation.f.place() * outcomes + static_cast<std::size_t>(operation.outcome);
+        operation.f.index() * outcomes + static_cast<std::size_t>(operation.outcome);
     if (i >= count && is_shown[kind]) continue;
     is_shown[kind] = true;
     events.emplace_back(operation.invoked_at, &operation);

@@ -52,7 +52,7 @@ struct CompactStep {
 
   bool is_read() const { return kind == Kind::read || kind == Kind::read_list; }
   // Returns the constant `r`, `w` or `append`.
-  ValueCell word() const {
+  ValueCell name_cell() const {
     return is_read() ? cells::r : kind == Kind::write ? cells::w : cells::append;
   }
 };
@@ -75,7 +75,7 @@ struct CompactHistory {
 
   // Returns the micro-operations of a transaction. Requires `transaction.has_steps()`.
   std::span<const CompactStep> steps_of(ValueCell transaction) const {
-    const CompactStep* const first = steps.data() + transaction.place();
+    const CompactStep* const first = steps.data() + transaction.index();
     const CompactStep* last = first;
     while (!last->is_last) ++last;
     return {first, last + 1};

@@ -100,7 +100,7 @@ class CompactKeys {
 
 }  // namespace
 
-bool settle_compact_keys(CompactHistory& history, Keyed keyed) {
+bool split_compact_keys(CompactHistory& history, Keyed keyed) {
   CompactKeys keys(history);
   if (keyed == Keyed::no) return true;
   if (keyed == Keyed::yes) return keys.split();

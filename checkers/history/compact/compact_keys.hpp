@@ -7,6 +7,6 @@ namespace faultrig {
 
 // Moves the keys out of the operations' values, if these are [key value] pairs. Returns false in an
 // ambiguous case, which needs the general reader; `history` must then be discarded. Cost: linear.
-bool settle_compact_keys(CompactHistory& history, Keyed keyed);
+bool split_compact_keys(CompactHistory& history, Keyed keyed);
 
 }  // namespace faultrig

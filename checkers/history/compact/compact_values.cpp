@@ -24,7 +24,7 @@ void CompactValues::clear() {
 }
 
 ValueCell CompactValues::add_constant(Value value, bool is_scalar) {
-  if (constants_.size() > ValueCell::max_place) throw std::length_error("too many values");
+  if (constants_.size() > ValueCell::max_index) throw std::length_error("too many values");
   constants_.push_back(std::move(value));
   is_scalar_.push_back(is_scalar);
   return {ValueCell::Tag::constant, constants_.size() - 1};
@@ -39,7 +39,7 @@ ValueCell CompactValues::add_large_integer(std::int64_t number) {
 ValueCell CompactValues::add_text(std::string_view text, bool is_keyword) {
   if (text.empty() || text.size() > 7) return look_up_text(text, is_keyword);
   const std::uint64_t packed =
-      few_bytes(text.data(), text.size()) << 8 | text.size() << 1 | (is_keyword ? 1 : 0);
+      load_bytes(text.data(), text.size()) << 8 | text.size() << 1 | (is_keyword ? 1 : 0);
   RecentText& recent = recent_texts_[(packed * 0x9e3779b97f4a7c15ULL) >> 58];
   if (recent.packed != packed) recent = {packed, look_up_text(text, is_keyword)};
   return recent.cell;
@@ -53,9 +53,9 @@ ValueCell CompactValues::look_up_text(std::string_view text, bool is_keyword) {
                            : add_constant(text, !text.starts_with(':'));
 }
 
-void CompactValues::make_room(std::size_t count) {
+void CompactValues::grow_lists(std::size_t count) {
   constexpr std::size_t spare = 1024;
-  if (list_cells_ + count + spare > ValueCell::max_place) throw std::length_error("too many lists");
+  if (list_cells_ + count + spare > ValueCell::max_index) throw std::length_error("too many lists");
   lists_.resize(list_cells_ + count + spare);
 }
 

@@ -25,7 +25,7 @@ class ValueCell {
   // The last two refer to the steps of a transaction (compact_history.hpp). A request is a
   // transaction whose reads are nil.
   enum class Tag : std::uint8_t { constant = 0, list = 2, request = 4, transaction = 6 };
-  static constexpr std::size_t max_place = (std::size_t{1} << 29) - 1;
+  static constexpr std::size_t max_index = (std::size_t{1} << 29) - 1;
 
   constexpr ValueCell() = default;  // nil
   constexpr ValueCell(Tag tag, std::size_t place)
@@ -47,7 +47,7 @@ class ValueCell {
   bool has_steps() const { return (bits_ & 5) == 4; }
   std::int32_t integer() const { return static_cast<std::int32_t>(bits_) >> 1; }
   // Returns the index of the constant, list or first step that the cell refers to.
-  std::uint32_t place() const { return bits_ >> 3; }
+  std::uint32_t index() const { return bits_ >> 3; }
   std::uint32_t bits() const { return bits_; }
 
   friend bool operator==(ValueCell, ValueCell) = default;
@@ -79,7 +79,7 @@ class CompactValues {
   // Stores a list and returns its cell. `items` must not point into this table.
   [[gnu::always_inline]] ValueCell add_list(std::span<const ValueCell> items) {
     const std::size_t place = list_cells_;
-    if (place + items.size() >= lists_.size()) make_room(items.size() + 1);
+    if (place + items.size() >= lists_.size()) grow_lists(items.size() + 1);
     list_cells_ = place + items.size() + 1;
     ValueCell* const head = lists_.data() + place;
     *head = ValueCell::of_integer(std::ssize(items));
@@ -96,7 +96,7 @@ class CompactValues {
 
   // Returns the elements of a list. The span is valid until the next list is added.
   std::span<const ValueCell> items(ValueCell list) const {
-    const ValueCell* const head = lists_.data() + list.place();
+    const ValueCell* const head = lists_.data() + list.index();
     return {head + 1, static_cast<std::size_t>(head->integer())};
   }
   std::span<const Value> constants() const { return constants_; }
@@ -104,13 +104,13 @@ class CompactValues {
   // equals.
   bool is_scalar(ValueCell cell) const {
     return cell.is_small_integer() ||
-           (cell.is(ValueCell::Tag::constant) && is_scalar_[cell.place()]);
+           (cell.is(ValueCell::Tag::constant) && is_scalar_[cell.index()]);
   }
   // Converts a cell back to a Value. Requires a cell without steps.
   Value value_of(ValueCell cell) const {
     return cell.is_small_integer() ? Value(cell.integer())
            : cell.is_list()        ? list_value(items(cell))
-                                   : constants_[cell.place()];
+                                   : constants_[cell.index()];
   }
   Value list_value(std::span<const ValueCell> items) const;
 
@@ -127,7 +127,7 @@ class CompactValues {
     ValueCell cell;
   };
 
-  void make_room(std::size_t count);
+  void grow_lists(std::size_t count);
   ValueCell add_constant(Value value, bool is_scalar);
   ValueCell add_large_integer(std::int64_t number);
   ValueCell look_up_text(std::string_view text, bool is_keyword);

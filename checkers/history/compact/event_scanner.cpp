@@ -199,7 +199,7 @@ class JepsenEventScanner {
     }
     if (at == nullptr) return nullptr;
     const Value* const word = event.value.is(ValueCell::Tag::constant)
-                                  ? &values_.constants()[event.value.place()]
+                                  ? &values_.constants()[event.value.index()]
                                   : nullptr;
     if (word != nullptr && word->is_keyword() && word->as_string() == "timed-out") {
       event.value = ValueCell();
@@ -286,7 +286,7 @@ class JepsenEventScanner {
       return nullptr;
     }
     at += 1 + name.size();
-    return is_edn ? plain_tokens::ended(at) : *at == '"' ? at + 1 : nullptr;
+    return is_edn ? plain_tokens::require_delimiter(at) : *at == '"' ? at + 1 : nullptr;
   }
 
   [[gnu::always_inline]] static const char* event_type(const char* at, EventType& type) {
@@ -321,15 +321,15 @@ class JepsenEventScanner {
       case PlainField::process:
         event.is_nemesis = *at == ':' || *at == '"';
         if (event.is_nemesis) return at = word(at, text), text == "nemesis" ? at : nullptr;
-        at = ended(natural(at, number));
+        at = require_delimiter(natural(at, number));
         if (at != nullptr) event.process = values_.add_integer(number);
         return at;
       case PlainField::value:
         return value(at, event.value, 0);
       case PlainField::time:
-        return ended(natural(at, event.time));
+        return require_delimiter(natural(at, event.time));
       case PlainField::index:
-        return ended(natural(at, event.index));
+        return require_delimiter(natural(at, event.index));
       case PlainField::key:
         return value(at, event.key, 0);
       case PlainField::node:
@@ -339,7 +339,7 @@ class JepsenEventScanner {
       case PlainField::error:
         return value(at, event.error, 0);
       case PlainField::duration:
-        at = ended(natural(at, number));
+        at = require_delimiter(natural(at, number));
         return time_from(number, prefix.unit) ? at : nullptr;
       case PlainField::skipped: {
         const char* const after = skip_value(at, 0);
@@ -356,7 +356,7 @@ class JepsenEventScanner {
     if (*at == '[') return list(at, out, depth);
     if (*at == 'n') return out = ValueCell(), plain_tokens::literal(at, nil);
     if (!is_ascii_digit(*at)) return other_value(at, out);
-    at = plain_tokens::ended(plain_tokens::natural(at, number));
+    at = plain_tokens::require_delimiter(plain_tokens::natural(at, number));
     if (at != nullptr) out = values_.add_integer(number);
     return at;
   }
@@ -379,7 +379,7 @@ class JepsenEventScanner {
       case 'f':
         return out = cells::no, literal(at, "false");
       default:
-        at = ended(integer(at, number));
+        at = require_delimiter(integer(at, number));
         if (at != nullptr) out = values_.add_integer(number);
         return at;
     }
@@ -449,7 +449,7 @@ class JepsenEventScanner {
   // The first two items of a step of a transaction are text, as in edn.hpp.
   void spell_as_step(std::span<ValueCell> items) {
     if (!items[0].is(ValueCell::Tag::constant)) return;
-    const std::size_t place = items[0].place();
+    const std::size_t place = items[0].index();
     if (place >= step_words_.size() || step_words_[place].is_nil()) {
       if (!is_edn_step_word(values_.constants()[place])) return;
       step_words_.resize(std::max(step_words_.size(), place + 1));
@@ -504,10 +504,11 @@ class JepsenEventScanner {
     constexpr std::ptrdiff_t max_decimals = 20;
     std::int64_t number = 0;
     at = plain_tokens::integer(at, number);
-    if (at == nullptr || *at != '.') return plain_tokens::ended(at);
+    if (at == nullptr || *at != '.') return plain_tokens::require_delimiter(at);
     const char* const decimals = ++at;
     while (is_ascii_digit(*at)) ++at;
-    return at == decimals || at - decimals > max_decimals ? nullptr : plain_tokens::ended(at);
+    return at == decimals || at - decimals > max_decimals ? nullptr
+                                                          : plain_tokens::require_delimiter(at);
   }
 
   const char* skip_collection(const char* at, int depth) {

@@ -69,7 +69,7 @@ bool EventValues::is_request(std::span<const ValueCell> steps) const {
 ValueCell EventValues::add_input(ValueCell cell) {
   if (!cell.is_list() || !is_request(piece_->items(cell))) return add(cell);
   const std::size_t first = history_.steps.size();
-  if (first > ValueCell::max_place) throw std::length_error("too many steps");
+  if (first > ValueCell::max_index) throw std::length_error("too many steps");
   for (const ValueCell step : piece_->items(cell)) {
     const auto parts = piece_->items(step);
     const CompactStep::Kind kind = parts[0] == cells::r   ? CompactStep::Kind::read
@@ -81,12 +81,12 @@ ValueCell EventValues::add_input(ValueCell cell) {
   return {ValueCell::Tag::request, first};
 }
 
-bool EventValues::answers(std::span<const ValueCell> steps,
-                          std::span<const CompactStep> request) const {
+bool EventValues::matches_request(std::span<const ValueCell> steps,
+                                  std::span<const CompactStep> request) const {
   const auto is_scalar = [&](ValueCell cell) { return piece_->is_scalar(cell); };
   return std::ranges::equal(steps, request, [&](ValueCell step, const CompactStep& asked) {
     const auto parts = parts_of_step(*piece_, step);
-    if (parts.empty() || parts[0] != asked.word() || parts[1].is_list() ||
+    if (parts.empty() || parts[0] != asked.name_cell() || parts[1].is_list() ||
         add_constant(parts[1]) != asked.key) {
       return false;
     }
@@ -126,19 +126,20 @@ void EventValues::add_read(CompactStep& step, ValueCell read) {
   }
   step.kind = CompactStep::Kind::read_list;
   step.value = ValueCell::of_integer(list_of_key_[key]);
-  step.length = elements.size() & ValueCell::max_place;
+  step.length = elements.size() & ValueCell::max_index;
   items_.clear();
 }
 
 ValueCell EventValues::add_output(ValueCell cell, ValueCell input) {
   if (!input.has_steps()) return repeats(cell, input) ? input : add(cell);
-  if (!cell.is_list() || !answers(piece_->items(cell), history_.steps_of(input))) return add(cell);
-  CompactStep* step = &history_.steps[input.place()];
+  if (!cell.is_list() || !matches_request(piece_->items(cell), history_.steps_of(input)))
+    return add(cell);
+  CompactStep* step = &history_.steps[input.index()];
   for (const ValueCell answer : piece_->items(cell)) {
     if (step->is_read()) add_read(*step, piece_->items(answer)[2]);
     ++step;
   }
-  return {ValueCell::Tag::transaction, input.place()};
+  return {ValueCell::Tag::transaction, input.index()};
 }
 
 }  // namespace faultrig

@@ -31,12 +31,13 @@ class EventValues {
 
  private:
   ValueCell add_constant(ValueCell cell) const {
-    return cell.is_small_integer() ? cell : constants_[cell.place()];
+    return cell.is_small_integer() ? cell : constants_[cell.index()];
   }
   ValueCell add_list(ValueCell list);
   bool repeats_list(ValueCell cell, ValueCell known) const;
   bool is_request(std::span<const ValueCell> steps) const;
-  bool answers(std::span<const ValueCell> steps, std::span<const CompactStep> request) const;
+  bool matches_request(std::span<const ValueCell> steps,
+                       std::span<const CompactStep> request) const;
   void add_read(CompactStep& step, ValueCell read);
 
   CompactHistory& history_;

@@ -83,7 +83,7 @@ inline constexpr std::array<std::uint64_t, 9> powers_of_ten = {
 }
 
 // Returns `at` if it points to a delimiter, and nullptr otherwise.
-[[gnu::always_inline]] inline const char* ended(const char* at) {
+[[gnu::always_inline]] inline const char* require_delimiter(const char* at) {
   return at != nullptr && is_in_class(*at, after_token) ? at : nullptr;
 }
 
@@ -99,13 +99,13 @@ inline const char* keyword(const char* at, std::string_view& out) {
   if (*at != ':') return nullptr;
   const char* const end = end_of_class(at + 1, in_keyword);
   out = {at + 1, end};
-  return out.empty() ? nullptr : ended(end);
+  return out.empty() ? nullptr : require_delimiter(end);
 }
 
 // Matches the token `expected`, which must be shorter than the padding.
 [[gnu::always_inline]] inline const char* literal(const char* at, std::string_view expected) {
   const bool is_there = std::memcmp(at, expected.data(), expected.size()) == 0;
-  return is_there ? ended(at + expected.size()) : nullptr;
+  return is_there ? require_delimiter(at + expected.size()) : nullptr;
 }
 
 }  // namespace faultrig::plain_tokens

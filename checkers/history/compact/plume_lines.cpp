@@ -86,7 +86,7 @@ class PlumeHistory final : public PieceReader {
     return true;
   }
 
-  void expect(double factor) override {
+  void reserve_for(double factor) override {
     reserve_large(steps(), static_cast<std::size_t>(factor * static_cast<double>(steps().size())));
     reserve_large(runs_, static_cast<std::size_t>(factor * static_cast<double>(runs_.size())));
   }
@@ -95,7 +95,7 @@ class PlumeHistory final : public PieceReader {
     if (runs_.empty()) return std::nullopt;
     replace_zeros();
     join_runs();
-    if (steps().size() > ValueCell::max_place) throw std::length_error("too many steps");
+    if (steps().size() > ValueCell::max_index) throw std::length_error("too many steps");
     history_.origin->counts = Origin::Counts::lines;
     history_.origin->has_times = false;
     history_.file.has_real_time = false;

@@ -30,7 +30,7 @@ NameRules rules_of_name(ValueCell f, CompactValues& values) {
   event.value = 1;
   const bool is_register_write = completes_with_other_value(event, 2);
   event.value = false;
-  settle_lock(event);
+  normalize_try_lock(event);
   return {values.add_text(event.f), event.type == EventType::fail, is_blind_write(event.f),
           is_register_write, asks_for_a_value(event.f)};
 }
@@ -68,7 +68,7 @@ class RegularHistory final : public PieceReader {
     return true;
   }
 
-  void expect(double factor) override {
+  void reserve_for(double factor) override {
     const auto scaled = [&](std::size_t count) {
       return static_cast<std::size_t>(factor * static_cast<double>(count));
     };
@@ -80,7 +80,7 @@ class RegularHistory final : public PieceReader {
   std::optional<CompactHistory> finish(const std::string& name, Keyed keyed) {
     const bool is_cut_off = syntax_ == EventSyntax::edn && closing_ != 0 && !is_closed_;
     if (is_cut_off || history_.operations.empty() || !ignored_.versions().empty() ||
-        !settle_compact_keys(history_, keyed) || !settle_names() || !settle_unknown_fields(keyed)) {
+        !split_compact_keys(history_, keyed) || !settle_names() || !settle_unknown_fields(keyed)) {
       return std::nullopt;
     }
     ignored_.warn_of_differing(name, history_.file.warnings);
@@ -203,7 +203,7 @@ class RegularHistory final : public PieceReader {
   bool settle_names() {
     std::vector<NameRules> all_rules(history_.values.constants().size());
     for (CompactOperation& operation : history_.operations) {
-      NameRules& rules = all_rules[operation.f.place()];
+      NameRules& rules = all_rules[operation.f.index()];
       if (rules.f.is_nil()) rules = rules_of_name(operation.f, history_.values);
       operation.f = rules.f;
       if (is_doubtful_write(operation, rules)) return false;

@@ -106,8 +106,8 @@ class PiecePipeline {
       rest_ = piece.text().substr(piece.understood);
       merged_bytes_ += piece.understood;
       if (++merged_pieces_ == pieces_for_estimate && merged_bytes_ > 0) {
-        reader_.expect(1.1 * static_cast<double>(source_.size) /
-                       static_cast<double>(merged_bytes_));
+        reader_.reserve_for(1.1 * static_cast<double>(source_.size) /
+                            static_cast<double>(merged_bytes_));
       }
     }
     counts_[batch] = 0;

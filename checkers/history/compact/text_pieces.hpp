@@ -48,7 +48,7 @@ class PieceReader {
   virtual bool merge(std::size_t slot) = 0;
   // Lets the reader reserve memory. It is called once for a long text, which is about `factor`
   // times as long as the part merged so far.
-  virtual void expect(double factor) = 0;
+  virtual void reserve_for(double factor) = 0;
 };
 
 // Returns the length of `text` up to and including its last newline.

@@ -117,7 +117,7 @@ void doubt_writes(std::span<const Ends> ends, const OpenFields& open, History& h
   for (const Ends& one : ends) {
     const Event& event = one.first->event;
     const bool is_silent = event.value.is_nil() && !one.first->has_argument &&
-                           (needs_a_value(event.f) || may_need_an_amount(event.f));
+                           (requires_argument(event.f) || may_need_an_amount(event.f));
     if (is_silent && silent == nullptr) silent = one.first;
     if (!is_blind_write(event.f)) continue;
     is_any = true;

@@ -163,7 +163,7 @@ void settle_answer(const GatheredFields& fields, ToldFields& told) {
   const auto is_number = [](const ToldFields::Rest& rest) { return rest.value->is_integer(); };
   told.has_argument =
       !told.argument.is_nil() || fields.is_there(Kind::value) ||
-      (!needs_a_value(told.f) && std::none_of(told.rest.begin(), told.rest.end(), is_number));
+      (!requires_argument(told.f) && std::none_of(told.rest.begin(), told.rest.end(), is_number));
   if (answer != nullptr) {
     told.answer = *answer;
   } else if (value != nullptr && (may_be_read || is_transaction(*value))) {

@@ -91,7 +91,7 @@ bool is_transaction(const Value& value) {
 
 bool is_blind_write(std::string_view f) { return strings::is_among(f, writing); }
 
-bool needs_a_value(std::string_view f) {
+bool requires_argument(std::string_view f) {
   constexpr std::array<std::string_view, 15> others = {
       "store", "save", "update",  "upsert",  "sadd",   "rpush", "lpush", "offer",
       "enq",   "send", "publish", "produce", "assign", "hset",  "w"};
@@ -116,7 +116,7 @@ bool asks_for_a_value(std::string_view f) {
   return strings::is_among(loosely_spelled(f), names);
 }
 
-bool changes_nothing(std::string_view f) {
+bool is_read_only_operation(std::string_view f) {
   constexpr std::array<std::string_view, 15> taking = {
       "dequeue", "deq",   "pop",      "poll", "take",  "receive", "recv", "consume",
       "next",    "drain", "generate", "lpop", "fetch", "rpop",    "pull"};
@@ -129,7 +129,7 @@ bool changes_nothing(std::string_view f) {
 
 // "No" is an answer that nothing was done; it claims nothing more, since most locks may say it for
 // no reason at all.
-void settle_lock(Event& event) {
+void normalize_try_lock(Event& event) {
   const bool may_try = std::ranges::any_of(event.f, [](char c) { return c == 'y' || c == 'Y'; });
   if (may_try) event.f = without_try(event.f);
   const bool said_no = event.type == EventType::ok && event.value.kind() == Value::Kind::boolean &&
@@ -147,7 +147,7 @@ std::string settle_completed_writes(std::vector<ForeignEvent>& events, const std
   std::vector<std::pair<ForeignEvent*, const Event*>> changed;  // invocation and completion
   bool has_other_updates = false;  // whose stored values no completion shows
   for (ForeignEvent& one : events) {
-    if (one.event.type != EventType::invoke || changes_nothing(one.event.f)) continue;
+    if (one.event.type != EventType::invoke || is_read_only_operation(one.event.f)) continue;
     const Event* const end =
         one.partner < 0 ? nullptr : &events[static_cast<std::size_t>(one.partner)].event;
     if (end != nullptr && completes_with_other_value(*end, one.event.value)) {
@@ -159,7 +159,7 @@ std::string settle_completed_writes(std::vector<ForeignEvent>& events, const std
   if (changed.empty()) return "";
   std::unordered_set<Value> read;
   for (const ForeignEvent& one : events) {
-    if (one.event.type == EventType::ok && changes_nothing(one.event.f))
+    if (one.event.type == EventType::ok && is_read_only_operation(one.event.f))
       read.insert(one.event.value);
   }
   // A write may also return the previous value or a status. Reads then return its argument.
@@ -189,7 +189,7 @@ std::string settle_completed_writes(std::vector<ForeignEvent>& events, const std
 }
 
 void settle_words(std::vector<ForeignEvent>& events, const std::string& source) {
-  for (ForeignEvent& told : events) settle_lock(told.event);
+  for (ForeignEvent& told : events) normalize_try_lock(told.event);
   settle_silent_writes(events, source);
 }
 

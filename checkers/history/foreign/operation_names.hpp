@@ -22,7 +22,7 @@ bool is_transaction(const Value& value);
 bool is_blind_write(std::string_view f);
 
 // Returns whether `f` requires an argument, as blind writes do, and also send, store and sadd.
-bool needs_a_value(std::string_view f);
+bool requires_argument(std::string_view f);
 
 // Returns whether `f` takes an optional amount that defaults to one, as incr and acquire do.
 bool may_need_an_amount(std::string_view f);
@@ -31,14 +31,14 @@ bool may_need_an_amount(std::string_view f);
 bool asks_for_a_value(std::string_view f);
 
 // Returns whether `f` is read-only, as read, size and has are.
-bool changes_nothing(std::string_view f);
+bool is_read_only_operation(std::string_view f);
 
 // Normalizes try-locks, and writes whose value appears only in the completion. The events must be
 // paired. Throws HistoryError with the line of an operation that may have written an unknown value.
 void settle_words(std::vector<ForeignEvent>& events, const std::string& source);
 
 // Renames a try-lock to a lock, and turns its result `false` into a failure.
-void settle_lock(Event& event);
+void normalize_try_lock(Event& event);
 
 // Returns whether a register write completed with a value other than its argument.
 bool completes_with_other_value(const Event& completion, const Value& argument);

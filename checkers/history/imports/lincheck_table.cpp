@@ -180,7 +180,7 @@ class LincheckTable {
     if (!arguments.empty()) operation.input = arguments.size() == 1 ? arguments[0] : arguments;
     if (has_file_ending(model_, ".lua")) return operation;  // a script sees every result
     const std::string name = loosely_spelled(call.method);
-    const bool reads = asks_for_a_value(name) || changes_nothing(name) ||
+    const bool reads = asks_for_a_value(name) || is_read_only_operation(name) ||
                        (name == "remove" && call.arguments.empty());
     const bool enqueues = is_queue_ && is_one_of_names(name, {"offer", "add", "enqueue", "push"});
     const auto has = [&](const char* word) { return call.result.find(word) != std::string::npos; };

@@ -168,10 +168,10 @@ void make_versioned(OperationRecords::Record& record) {
     Value& input = record.invocation.value;
     input = Value::list({version == nullptr ? Value(0) : *version, input});
     result = is_absent ? Value("absent") : error == "errversion" ? Value(false) : Value();
-    if (!result.is_nil() && (record.told_end || record.told_duration)) {
+    if (!result.is_nil() && (record.parsed_end || record.parsed_duration)) {
       record.completion.type = EventType::ok;
       record.has_end = true;
-      record.is_odd = false;
+      record.has_unrecognized_outcome = false;
       record.refusal.clear();
     }
   } else {
@@ -182,13 +182,13 @@ void make_versioned(OperationRecords::Record& record) {
                  ? Value::list({0, Value()})
                  : Value::list({version == nullptr ? Value() : *version, result});
   }
-  std::erase_if(record.left, [](const OperationRecords::Left& field) {
+  std::erase_if(record.unused_fields, [](const OperationRecords::UnusedField& field) {
     return loosely_spelled(field.name).ends_with("version");
   });
 }
 
 // Ends that cannot be read are no operations that never ended.
-void OperationRecords::refuse_odd_end(const ToldFields& told, std::int64_t line) const {
+void OperationRecords::validate_end_time(const ToldFields& told, std::int64_t line) const {
   if (told.odd_time.empty() || told.end || told.duration) return;
   const std::string word = loosely_spelled(told.odd_time);
   const bool is_none = word.empty() || word == "never" || word == "n/a" || word == "?";
@@ -198,15 +198,15 @@ void OperationRecords::refuse_odd_end(const ToldFields& told, std::int64_t line)
 
 // A duration without a unit does not go with a time that has one, nor the other way round, unless
 // that time is so long that it counts from 1970.
-void OperationRecords::settle_times(Record& record) const {
+void OperationRecords::resolve_times(Record& record) const {
   const auto settled = [&](const std::optional<ToldTime>& told) {
     return told ? std::optional(scale_.settled(*told)) : std::nullopt;
   };
-  std::optional<Time> start = settled(record.told_start), end = settled(record.told_end);
-  if (record.told_duration && !(start && end)) {
-    const ToldTime& only = start ? *record.told_start : *record.told_end;
+  std::optional<Time> start = settled(record.parsed_start), end = settled(record.parsed_end);
+  if (record.parsed_duration && !(start && end)) {
+    const ToldTime& only = start ? *record.parsed_start : *record.parsed_end;
     std::optional<Time>& time = start ? start : end;
-    if (is_unit_said(only) != is_unit_said(*record.told_duration)) {
+    if (is_unit_said(only) != is_unit_said(*record.parsed_duration)) {
       const Time since_1970 = only.is_plain ? time_since_1970(only.time.count()) : Time{};
       if (since_1970 == Time{}) {
         throw HistoryUnclear(source_, record.line,
@@ -215,7 +215,7 @@ void OperationRecords::settle_times(Record& record) const {
       }
       time = since_1970;
     }
-    const Time duration = *settled(record.told_duration);
+    const Time duration = *settled(record.parsed_duration);
     (start ? end : start) = start ? *start + duration : *end - duration;
     if (record.duration) record.duration = duration;
   }
@@ -232,19 +232,19 @@ void OperationRecords::add(const Value& map, const ToldFields& told, std::int64_
   ReadingTime::ask();
   Record record;
   record.line = line;
-  record.told_start = told.start ? told.start : told.time;
-  record.told_end = told.end;
-  record.told_duration = told.duration;
+  record.parsed_start = told.start ? told.start : told.time;
+  record.parsed_end = told.end;
+  record.parsed_duration = told.duration;
   // One time that is neither that of the start nor of the end.
   if (!told.start && !told.end && told.duration) record.duration = Time{};
-  if (told.end && told.duration && !told.start) record.told_start.reset();
-  if (is_never(record.told_end, record.told_start) || is_never(told.duration, ToldTime{})) {
-    record.told_end.reset();
-    record.told_duration.reset();
+  if (told.end && told.duration && !told.start) record.parsed_start.reset();
+  if (is_never(record.parsed_end, record.parsed_start) || is_never(told.duration, ToldTime{})) {
+    record.parsed_end.reset();
+    record.parsed_duration.reset();
     record.has_end = false;
   }
-  refuse_odd_end(told, line);
-  for (const auto& time : {record.told_start, record.told_end, record.told_duration}) {
+  validate_end_time(told, line);
+  for (const auto& time : {record.parsed_start, record.parsed_end, record.parsed_duration}) {
     if (time) scale_.see(*time);
   }
   record.client = told.process.is_nil() ? told.place : told.process;
@@ -283,16 +283,16 @@ void OperationRecords::add(const Value& map, const ToldFields& told, std::int64_
   const bool was_refused = !is_read && told.answer == Value(false) && is_blind_write(event.f) &&
                            event.value.kind() != Value::Kind::boolean && event.f != "add";
   if (told.ending == Ending::odd) {
-    record.is_odd = true;
+    record.has_unrecognized_outcome = true;
     record.completion.type = EventType::info;
     record.completion.error = told.odd_word;
   } else if (told.ending > (is_read ? Ending::absent : Ending::done) || was_refused) {
-    if (changes_nothing(event.f)) record.completion.type = EventType::fail;
-    if (!changes_nothing(event.f)) record.has_end = false;
-    if (!changes_nothing(event.f)) record.refusal = told.refusal;
+    if (is_read_only_operation(event.f)) record.completion.type = EventType::fail;
+    if (!is_read_only_operation(event.f)) record.has_end = false;
+    if (!is_read_only_operation(event.f)) record.refusal = told.refusal;
   }
   for (const ToldFields::Rest& rest : told.rest) {
-    record.left.push_back({*rest.name, *rest.value, !rest.may_matter});
+    record.unused_fields.push_back({*rest.name, *rest.value, !rest.may_matter});
   }
   keep(std::move(record));
 }
@@ -324,7 +324,7 @@ void OperationRecords::add_etcd_watch(const Value& map, std::int64_t line) {
   Record record;
   record.line = line;
   record.client = "watcher";
-  record.told_start = record.told_end = ToldTime{watch.invoke_time};
+  record.parsed_start = record.parsed_end = ToldTime{watch.invoke_time};
   add_translated(std::move(watch), std::move(record));
 }
 
@@ -340,7 +340,7 @@ void OperationRecords::add_etcd_request(const Value& input, const Value& output,
   for (const EtcdOperation& one : request.operations) add_etcd(one, record);
 }
 
-void OperationRecords::settle_versions() {
+void OperationRecords::detect_versioned_register() {
   const bool are_gets_and_puts = std::ranges::all_of(records_, [](const Record& record) {
     return is_read_word(record.invocation.f) || record.invocation.f == "put";
   });
@@ -364,7 +364,7 @@ void OperationRecords::add_etcd(const EtcdOperation& one, Record record) {
 void OperationRecords::keep(Record record) {
   const Event& event = record.invocation;
   if (event.f == "get" || event.f == "put" || event.f == "delete") model_ = "kv-map";
-  const bool has_end = record.has_end && (record.told_end || record.told_duration);
+  const bool has_end = record.has_end && (record.parsed_end || record.parsed_duration);
   if (is_read_word(event.f) && record.completion.type == EventType::ok && has_end) {
     reads_nil_ = reads_nil_ || record.completion.value.is_nil();
     reads_empty_text_ = reads_empty_text_ || record.completion.value == Value("");
@@ -416,10 +416,10 @@ bool OperationRecords::choose_ends() {
 void OperationRecords::feed(ForeignEvents& events) {
   events.skipped().merge(std::exchange(skipped_, {}), "");
   if (records_.empty()) return;
-  settle_versions();
+  detect_versioned_register();
   leave_out_leased(events);
   if (has_key_parts_) events.expect_key_parts();
-  for (Record& record : records_) settle_times(record);
+  for (Record& record : records_) resolve_times(record);
   const bool may_be_ends = choose_ends();
   const OrderInTime order = order_by_time(timed_operations(false));
   std::vector<std::pair<std::int64_t, std::int64_t>> numbers(records_.size());
@@ -432,11 +432,11 @@ void OperationRecords::feed(ForeignEvents& events) {
                    is_return && record.return_line > 0 ? record.return_line : record.line,
                    {record.client, time, -1, order.lanes[at]});
     (is_return ? numbers[at].second : numbers[at].first) = number;
-    if (is_return) events.doubt(number, record.is_odd, record.has_answer);
+    if (is_return) events.doubt(number, record.has_unrecognized_outcome, record.has_answer);
     if (is_return) continue;
     if (!record.has_argument) events.doubt_argument(number);
     if (!record.refusal.empty()) events.doubt_refusal(number, record.refusal);
-    for (const Left& left : record.left) {
+    for (const UnusedField& left : record.unused_fields) {
       events.leave(number, left.name, left.value, left.is_known);
     }
   }

@@ -85,7 +85,7 @@ class OperationRecords {
   const std::string& initial() const { return initial_; }
 
   // A field that was not used.
-  struct Left {
+  struct UnusedField {
     std::string name;
     Value value;
     bool is_known;
@@ -95,32 +95,32 @@ class OperationRecords {
     Event completion;
     Value client;
     // The times as parsed. `call` and `end` are derived once the file's time unit is known.
-    std::optional<ToldTime> told_start;
-    std::optional<ToldTime> told_end;
-    std::optional<ToldTime> told_duration;
-    bool has_end = true;       // false: the outcome is unknown
-    bool is_odd = false;       // its outcome was not recognized
-    bool has_answer = true;    // false for a completed read without a result field
-    bool has_argument = true;  // false if it has no argument field
+    std::optional<ToldTime> parsed_start;
+    std::optional<ToldTime> parsed_end;
+    std::optional<ToldTime> parsed_duration;
+    bool has_end = true;                    // false: the outcome is unknown
+    bool has_unrecognized_outcome = false;  // its outcome was not recognized
+    bool has_answer = true;                 // false for a completed read without a result field
+    bool has_argument = true;               // false if it has no argument field
     std::string refusal = {};  // an outcome that claims no effect, like "aborted"; or empty
     std::int64_t line = 0;
     Time call{};
     std::optional<Time> end;
     std::optional<Time> duration;  // set while its only time may be the start or the end
-    std::vector<Left> left = {};
+    std::vector<UnusedField> unused_fields = {};
     std::int64_t return_line = 0;  // 0: the same line
     Value map = {};                // as it was read; kept only if it may have versions
   };
 
  private:
   // Throws HistoryError if the record's end time is a text that cannot be parsed.
-  void refuse_odd_end(const ToldFields& told, std::int64_t line) const;
-  void settle_times(Record& record) const;
+  void validate_end_time(const ToldFields& told, std::int64_t line) const;
+  void resolve_times(Record& record) const;
   void add_etcd(const EtcdOperation& one, Record record);
   void add_etcd_request(const Value& input, const Value& output, Record record);
   void add_translated(Operation operation, Record record);
   // Switches to the model versioned-register if all records are gets and puts, with versions.
-  void settle_versions();
+  void detect_versioned_register();
   void keep(Record record);
   std::vector<TimedOperation> timed_operations(bool are_ends) const;
   // Decides whether the times that come with a duration are starts or ends. Returns true if that

@@ -48,7 +48,7 @@ bool names_an_operation(const Value& map) {
   if (name == nullptr || !name->is_string()) return false;
   const std::string& f = name->as_string();
   const bool has_value = find_loosely(map, {"value", "result", "output"}) != nullptr;
-  return has_value && (asks_for_a_value(f) || needs_a_value(f) || f == "cas" || f == "txn");
+  return has_value && (asks_for_a_value(f) || requires_argument(f) || f == "cas" || f == "txn");
 }
 
 const Value::List* events_within(const Value& map) {

@@ -206,7 +206,7 @@ std::vector<HistoryBeginning> named(const std::vector<std::size_t>& places,
 
 }  // namespace
 
-std::vector<HistoryMark> marks_in(std::string_view text) {
+std::vector<HistoryMark> find_history_marks(std::string_view text) {
   MarkFinder finder;
   bool is_whole = true;
   for (std::int64_t number = 1; !text.empty(); ++number) {
@@ -227,7 +227,7 @@ const HistoryMark* mark_between(const std::vector<HistoryMark>& marks, std::int6
   return found;
 }
 
-std::string part_of(std::string_view text, std::int64_t begin, std::int64_t end) {
+std::string extract_line_range(std::string_view text, std::int64_t begin, std::int64_t end) {
   std::string part;
   bool is_whole = true;
   for (std::int64_t number = 1; !text.empty() && (end == 0 || number < end); ++number) {
@@ -238,9 +238,9 @@ std::string part_of(std::string_view text, std::int64_t begin, std::int64_t end)
   return part;
 }
 
-std::vector<HistoryBeginning> beginnings_in(const std::vector<FoundMap>& events,
-                                            const std::vector<HistoryMark>& marks,
-                                            const std::string& source) {
+std::vector<HistoryBeginning> find_history_starts(const std::vector<FoundMap>& events,
+                                                  const std::vector<HistoryMark>& marks,
+                                                  const std::string& source) {
   if (are_put_together(events)) return named({0}, events, marks);
   bool goes_on = false;  // by a clock that counts from the start of a run
   for (const std::string_view name : {"index", "time"}) {

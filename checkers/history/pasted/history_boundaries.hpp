@@ -26,7 +26,7 @@ struct HistoryMark {
 };
 
 // Returns all lines at which another history may begin. Cost: linear.
-std::vector<HistoryMark> marks_in(std::string_view text);
+std::vector<HistoryMark> find_history_marks(std::string_view text);
 
 // Returns the last mark between two lines, preferring certain ones; nullptr if there is none.
 const HistoryMark* mark_between(const std::vector<HistoryMark>& marks, std::int64_t after,
@@ -38,7 +38,7 @@ inline constexpr std::string_view one_or_two =
 
 // Returns the lines [begin, end), preceded by empty lines that preserve their numbers. Lines count
 // from 1, and an `end` of 0 means the end of the text.
-std::string part_of(std::string_view text, std::int64_t begin, std::int64_t end);
+std::string extract_line_range(std::string_view text, std::int64_t begin, std::int64_t end);
 
 // The start of one history among the events found in a text.
 struct HistoryBeginning {
@@ -49,8 +49,8 @@ struct HistoryBeginning {
 // Splits the events into one or more histories. A new one begins where the indices restart, or the
 // times of one process do. Without either, the marks between the events decide. Throws HistoryError
 // if they are ambiguous. Cost: linear.
-std::vector<HistoryBeginning> beginnings_in(const std::vector<FoundMap>& events,
-                                            const std::vector<HistoryMark>& marks,
-                                            const std::string& source);
+std::vector<HistoryBeginning> find_history_starts(const std::vector<FoundMap>& events,
+                                                  const std::vector<HistoryMark>& marks,
+                                                  const std::string& source);
 
 }  // namespace faultrig

@@ -356,7 +356,7 @@ class WrappedText {
   }
 
   Histories one_by_one(std::vector<FoundMap> events, std::vector<std::string> warnings) {
-    const auto beginnings = beginnings_in(events, marks_in(plain_), source_);
+    const auto beginnings = find_history_starts(events, find_history_marks(plain_), source_);
     if (beginnings.size() > max_histories) {
       throw HistoryError(source_, events[beginnings[1].event].line, too_many);
     }
@@ -420,7 +420,7 @@ class WrappedText {
   Histories read_lines(std::string_view text) {
     const auto all = find_lines(text);
     if (!all || !is_asked_for({all->format})) return {};
-    const std::vector<HistoryMark> marks = marks_in(plain_);
+    const std::vector<HistoryMark> marks = find_history_marks(plain_);
     std::vector<const HistoryMark*> cuts = {nullptr};
     for (std::size_t i = 1; i < all->lines.size(); ++i) {
       const HistoryMark* const mark = mark_between(marks, all->lines[i - 1], all->lines[i]);
@@ -436,7 +436,7 @@ class WrappedText {
     for (std::size_t i = 0; i < cuts.size(); ++i) {
       const std::int64_t begin = i == 0 ? 1 : cuts[i]->line;
       const std::int64_t end = i + 1 < cuts.size() ? cuts[i + 1]->line : 0;
-      const auto found = find_lines(part_of(text, begin, end));
+      const auto found = find_lines(extract_line_range(text, begin, end));
       if (!found) throw HistoryError(source_, begin, "no operation below can be read");
       const HistoryMark* const mark = i == 0 ? mark_between(marks, 0, all->lines.front()) : cuts[i];
       histories.push_back(read_alone(found->format, found->text));
@@ -539,13 +539,14 @@ bool has_two_arrays(std::string_view text) {
 
 bool may_hold_several(std::string_view text, const AnyHistory& read) {
   using enum HistoryFormat;
-  if (read.format == jepsen_log || read.format == drawing) return !marks_in(text).empty();
+  if (read.format == jepsen_log || read.format == drawing) return !find_history_marks(text).empty();
   // An index that grows to the end belongs to one history.
   const auto operations = read.history.operations();
   const bool is_counted = !operations.empty() && operations.front().origin != nullptr &&
                           operations.front().origin->counts == Origin::Counts::events;
   if (is_counted || (read.format != edn && read.format != json)) return false;
-  if (read.format == edn && text.find("\n;") != text.npos && !marks_in(text).empty()) return true;
+  if (read.format == edn && text.find("\n;") != text.npos && !find_history_marks(text).empty())
+    return true;
   if (read.format == json && has_two_arrays(text)) return true;
   return read.time_goes_back;
 }

@@ -66,7 +66,7 @@ class PlainScanner {
       differs |=
           word_at<std::uint64_t>(at_ + length - 8) ^ word_at<std::uint64_t>(expected + length - 8);
     } else {
-      differs = few_bytes(at_, length) ^ few_bytes(expected, length);
+      differs = load_bytes(at_, length) ^ load_bytes(expected, length);
     }
     if (differs == 0) at_ += length;
     return differs == 0;

@@ -134,7 +134,7 @@ class Frontier {
   // Returns whether this value is a prefix of one that is read soon enough: before a future read of
   // something else completes, which forces a write.
   bool is_of_use(ModelState value) const {
-    return foresight_->growing->leads_to(value, next_looks_);
+    return foresight_->growing->is_prefix_of_any(value, next_looks_);
   }
   bool is_growing() const { return foresight_ != nullptr && foresight_->growing != nullptr; }
   ModelState state_after(ModelState state, RegisterOperation::Kind kind, ModelState desired) const {
@@ -216,7 +216,7 @@ void Frontier<Words>::note_starving(const RegisterOperation& maker) {
     in_flight_.looks().for_each([&](std::uint32_t slot) {
       const bool is_last = foresight_->last_maker[in_flight_.number(slot)] <= maker.invoked_at;
       const ModelState seen = in_flight_.operation(slot).expected;
-      if (is_last && foresight_->growing->may_end(seen, maker.desired)) starving_.add(slot);
+      if (is_last && foresight_->growing->ends_with(seen, maker.desired)) starving_.add(slot);
     });
     return;
   }
@@ -347,7 +347,7 @@ template <std::size_t Words>
   if (std::ranges::any_of(in_flight_.unknown_makers_of(state), is_left)) return true;
   if (!is_growing()) return false;
   const auto may_end = [&](ModelState suffix) {
-    return foresight_->growing->may_end(state, suffix);
+    return foresight_->growing->ends_with(state, suffix);
   };
   bool can = false;
   (place.usable & in_flight_.appends()).for_each([&](std::uint32_t slot) {

@@ -23,7 +23,7 @@ std::string GrowingValues::item_of(const Value& value) {
   return item;
 }
 
-std::string GrowingValues::spelled(const Value& value) {
+std::string GrowingValues::encode(const Value& value) {
   if (value.is_nil()) return "";
   if (value.is_string()) return text_kind + value.as_string();
   std::string text(1, list_kind);
@@ -58,17 +58,17 @@ std::uint32_t GrowingValues::suffix_of(const Value& appended) {
 }
 
 // Narrows the texts that begin with the state to those that go on with `more`.
-[[gnu::noinline]] ModelState GrowingValues::longer(ModelState state, std::string_view more) {
-  const Beginning& now = states_[state];
+[[gnu::noinline]] ModelState GrowingValues::extend(ModelState state, std::string_view more) {
+  const Prefix& now = states_[state];
   const auto rest = [&](const std::string& text) {
     return std::string_view(text).substr(now.length, more.size());
   };
   const auto begin = texts_.begin() + now.from, end = texts_.begin() + now.to;
   const auto found = std::ranges::equal_range(begin, end, more, {}, rest);
   if (found.empty()) return RegisterOperation::lost;
-  const Beginning next{static_cast<std::uint32_t>(found.begin() - texts_.begin()),
-                       static_cast<std::uint32_t>(found.end() - texts_.begin()),
-                       static_cast<std::uint32_t>(now.length + more.size())};
+  const Prefix next{static_cast<std::uint32_t>(found.begin() - texts_.begin()),
+                    static_cast<std::uint32_t>(found.end() - texts_.begin()),
+                    static_cast<std::uint32_t>(now.length + more.size())};
   const auto number = static_cast<ModelState>(states_.size());
   const auto [at, is_new] = numbers_.try_emplace(next, number);
   if (is_new) states_.push_back(next);
@@ -78,14 +78,14 @@ std::uint32_t GrowingValues::suffix_of(const Value& appended) {
 ModelState GrowingValues::after(ModelState state, std::uint32_t number) {
   if (state == RegisterOperation::lost) return state;
   Suffix& suffix = suffixes_[number];
-  if (state >= suffix.after.size()) suffix.after.resize(states_.size(), unasked);
-  if (suffix.after[state] != unasked) return suffix.after[state];
+  if (state >= suffix.after.size()) suffix.after.resize(states_.size(), not_cached);
+  if (suffix.after[state] != not_cached) return suffix.after[state];
   ModelState& next = suffix.after[state];
   if (state == nil) {
-    next = longer(state, suffix.is_text ? text_kind + suffix.text : list_kind + suffix.item);
+    next = extend(state, suffix.is_text ? text_kind + suffix.text : list_kind + suffix.item);
   } else {
     const bool is_list = text_of(state).front() == list_kind;
-    next = longer(state, is_list ? suffix.item : suffix.text);
+    next = extend(state, is_list ? suffix.item : suffix.text);
   }
   return next;
 }
@@ -108,13 +108,14 @@ std::vector<std::uint32_t> GrowingValues::last_of(ModelState state) const {
   return last;
 }
 
-bool GrowingValues::leads_to(ModelState state, const std::vector<std::uint32_t>& places) const {
+bool GrowingValues::is_prefix_of_any(ModelState state,
+                                     const std::vector<std::uint32_t>& places) const {
   if (state == RegisterOperation::lost) return false;
   const auto next = std::ranges::lower_bound(places, states_[state].from);
   return next != places.end() && *next < states_[state].to;
 }
 
-bool GrowingValues::may_end(ModelState state, std::uint32_t suffix) const {
+bool GrowingValues::ends_with(ModelState state, std::uint32_t suffix) const {
   if (state == RegisterOperation::lost || state == nil) return false;
   const std::string_view text = text_of(state);
   const std::string& end =

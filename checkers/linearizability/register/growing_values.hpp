@@ -28,52 +28,52 @@ class GrowingValues {
   static bool can_hold(const Value& value);
 
   // Registers a value that an operation observed. Requires `can_hold(value)`.
-  void add_seen(const Value& value) { texts_.push_back(spelled(value)); }
+  void add_seen(const Value& value) { texts_.push_back(encode(value)); }
   void sort_seen();
   // Interns an appended value and returns its suffix number.
   std::uint32_t suffix_of(const Value& appended);
   // Returns the state for a value, which is `lost` unless it is a prefix of an observed one.
-  ModelState number_of(const Value& value) { return longer(nil, spelled(value)); }
+  ModelState number_of(const Value& value) { return extend(nil, encode(value)); }
 
   // Returns the state after appending the suffix.
   ModelState after(ModelState state, std::uint32_t suffix);
   // Returns the suffixes that the state's value ends with, any of which may be its last append.
   std::vector<std::uint32_t> last_of(ModelState state) const;
   // Returns whether the state's value ends with this suffix.
-  bool may_end(ModelState state, std::uint32_t suffix) const;
+  bool ends_with(ModelState state, std::uint32_t suffix) const;
   // Returns the rank of an observed value among the sorted observed values.
   std::uint32_t place_of(ModelState state) const { return states_[state].from; }
   // Returns whether the state is a prefix of an observed value with one of these ascending ranks.
-  bool leads_to(ModelState state, const std::vector<std::uint32_t>& places) const;
+  bool is_prefix_of_any(ModelState state, const std::vector<std::uint32_t>& places) const;
 
  private:
   static constexpr ModelState nil = 1;
-  static constexpr ModelState unasked = ~ModelState{0};
+  static constexpr ModelState not_cached = ~ModelState{0};
 
-  struct Beginning {
+  struct Prefix {
     std::uint32_t from;  // [from, to) is the range of texts_ with this prefix
     std::uint32_t to;
     std::uint32_t length;
-    friend auto operator<=>(const Beginning&, const Beginning&) = default;
+    friend auto operator<=>(const Prefix&, const Prefix&) = default;
   };
   // An appended value, encoded both as the end of a string and as an item of a list.
   struct Suffix {
     std::string text;
     std::string item;
     bool is_text;
-    std::vector<ModelState> after;  // the cached next state, by state, or `unasked`
+    std::vector<ModelState> after;  // the cached next state, by state, or `not_cached`
   };
   std::string item_of(const Value& value);
-  std::string spelled(const Value& value);
+  std::string encode(const Value& value);
   std::string_view text_of(ModelState state) const {
-    const Beginning& beginning = states_[state];
+    const Prefix& beginning = states_[state];
     return std::string_view(texts_[beginning.from]).substr(0, beginning.length);
   }
-  ModelState longer(ModelState state, std::string_view more);
+  ModelState extend(ModelState state, std::string_view more);
 
   std::vector<std::string> texts_;  // the observed values: a letter for the type, then the content
-  std::vector<Beginning> states_;
-  std::map<Beginning, ModelState> numbers_;
+  std::vector<Prefix> states_;
+  std::map<Prefix, ModelState> numbers_;
   std::map<Value, std::uint32_t> items_;
   std::vector<Suffix> suffixes_;
   std::map<Value, std::uint32_t> suffix_numbers_;

@@ -21,8 +21,8 @@ Key key_of_type(KeyType type, std::string_view name, std::string_view summary,
 }
 
 void widen(Key& key, const Key& other) {
-  if (key.fallback != other.fallback || key.default_text != other.default_text) {
-    key.fallback = {};
+  if (key.default_value != other.default_value || key.default_text != other.default_text) {
+    key.default_value = {};
     key.default_text.clear();
   }
   key.is_required = key.is_required && other.is_required;
@@ -89,7 +89,7 @@ std::vector<std::string> Key::table_names() const {
 }
 
 std::int64_t Key::integer(const Options& options) const {
-  return integer(options, fallback.is_nil() ? 0 : fallback.as_integer());
+  return integer(options, default_value.is_nil() ? 0 : default_value.as_integer());
 }
 
 std::int64_t Key::integer(const Options& options, std::int64_t if_absent) const {
@@ -103,11 +103,11 @@ std::chrono::milliseconds Key::milliseconds(const Options& options) const {
 }
 
 bool Key::boolean(const Options& options) const {
-  return options.boolean(name, fallback == Value(true));
+  return options.boolean(name, default_value == Value(true));
 }
 
 std::string Key::text(const Options& options) const {
-  return options.text(name, fallback.is_nil() ? "" : fallback.as_string());
+  return options.text(name, default_value.is_nil() ? "" : default_value.as_string());
 }
 
 namespace declared {
@@ -118,14 +118,14 @@ Key any(std::string_view name, std::string_view summary) {
 
 Key boolean(std::string_view name, bool fallback, std::string_view summary) {
   Key key = key_of_type(KeyType::boolean, name, summary);
-  key.fallback = fallback;
+  key.default_value = fallback;
   return key;
 }
 
 Key integer(std::string_view name, std::optional<std::int64_t> fallback, std::int64_t min,
             std::int64_t max, std::string_view summary) {
   Key key = key_of_type(KeyType::integer, name, summary);
-  if (fallback) key.fallback = *fallback;
+  if (fallback) key.default_value = *fallback;
   key.min = min;
   key.max = max;
   return key;
@@ -133,7 +133,7 @@ Key integer(std::string_view name, std::optional<std::int64_t> fallback, std::in
 
 Key text(std::string_view name, std::string_view fallback, std::string_view summary) {
   Key key = key_of_type(KeyType::text, name, summary);
-  if (!fallback.empty()) key.fallback = fallback;
+  if (!fallback.empty()) key.default_value = fallback;
   return key;
 }
 

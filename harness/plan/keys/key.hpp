@@ -32,7 +32,7 @@ struct Key {
   std::string name;  // as it is stored; harness/plan/spellings.hpp has the name that users see
   KeyType type = KeyType::any;
   std::string summary = {};
-  Value fallback = {};            // the default; nil if there is no fixed one
+  Value default_value = {};       // the default; nil if there is no fixed one
   std::string default_text = {};  // describes a default that depends on something else
   std::int64_t min = 0, max = 0;
   std::vector<std::string> choices = {};  // the allowed strings; empty allows any

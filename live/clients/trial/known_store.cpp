@@ -41,7 +41,7 @@ std::size_t length_in(std::string_view digits) {
   return *length;
 }
 
-class BufferedTalk : public StoreTalk {
+class BufferedTalk : public StoreConnection {
  public:
   std::string answer(std::string_view bytes) final {
     received_ += bytes;
@@ -224,7 +224,7 @@ class LineTalk final : public BufferedTalk {
 
 }  // namespace
 
-std::unique_ptr<StoreTalk> store_talk(char first, StoreData& data) {
+std::unique_ptr<StoreConnection> make_store_connection(char first, StoreData& data) {
   if (first == '{') return std::make_unique<LineTalk>(data);
   if (first == '*') return std::make_unique<RedisTalk>(data);
   if (first >= 'A' && first <= 'Z') return std::make_unique<HttpTalk>(data);
@@ -258,13 +258,13 @@ asio::awaitable<void> StoreServer::accept() {
 }
 
 asio::awaitable<void> StoreServer::serve(std::shared_ptr<tcp::socket> socket) {
-  std::unique_ptr<StoreTalk> talk;
+  std::unique_ptr<StoreConnection> talk;
   std::string chunk(65'536, '\0');
   try {
     while (true) {
       const asio::mutable_buffer room(chunk.data(), chunk.size());
       const std::size_t size = co_await socket->async_read_some(room, asio::use_awaitable);
-      if (talk == nullptr) talk = store_talk(chunk.front(), data_);
+      if (talk == nullptr) talk = make_store_connection(chunk.front(), data_);
       if (talk == nullptr) throw std::runtime_error("another protocol");
       const std::string told = talk->answer({chunk.data(), size});
       const asio::const_buffer bytes(told.data(), told.size());

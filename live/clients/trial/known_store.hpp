@@ -24,16 +24,16 @@ struct StoreData {
 };
 
 // The server's side of one connection, in one protocol.
-class StoreTalk {
+class StoreConnection {
  public:
-  virtual ~StoreTalk() = default;
+  virtual ~StoreConnection() = default;
   // Consumes received bytes, and returns the responses to all requests that are now complete.
   // Throws std::runtime_error for malformed input, which ends the connection.
   virtual std::string answer(std::string_view bytes) = 0;
 };
 
 // Returns the handler for a connection that starts with this byte, or nullptr if no protocol does.
-std::unique_ptr<StoreTalk> store_talk(char first, StoreData& data);
+std::unique_ptr<StoreConnection> make_store_connection(char first, StoreData& data);
 
 // Serves the built-in store on a loopback port for as long as this object exists.
 class StoreServer {
@@ -42,7 +42,7 @@ class StoreServer {
   explicit StoreServer(boost::asio::io_context& loop);
   NodeAddress address() const;
   // Returns whether a client sent something that is in none of the store's protocols.
-  bool heard_strange_words() const { return heard_strange_words_; }
+  bool saw_unknown_protocol() const { return heard_strange_words_; }
 
  private:
   boost::asio::awaitable<void> accept();

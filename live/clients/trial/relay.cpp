@@ -42,7 +42,7 @@ Relay::Relay(asio::io_context& loop, NodeAddress server)
 
 NodeAddress Relay::address() const { return {"127.0.0.1", acceptor_.local_endpoint().port()}; }
 
-void Relay::expect(std::string text, Trouble trouble, int turns) {
+void Relay::expect(std::string text, RelayFault trouble, int turns) {
   release();
   text_ = std::move(text);
   trouble_ = trouble;
@@ -108,18 +108,18 @@ asio::awaitable<bool> Relay::may_go(std::shared_ptr<Link> link, bool from_client
     link->server_spoke = false;
     const bool is_new = copies_ == 0;
     const bool is_first = look_for_text(*link, bytes) && is_new;
-    if (!is_first || trouble_ != Trouble::lose_request) co_return true;
+    if (!is_first || trouble_ != RelayFault::lose_request) co_return true;
     has_injected_ = true;
     co_return false;
   }
   link->server_spoke = true;
   const bool is_answer = link->carries == round_ && turns_ == awaited_turns_ && !has_injected_;
   if (!is_answer) co_return true;
-  if (trouble_ == Trouble::lose_answer) {
+  if (trouble_ == RelayFault::lose_answer) {
     has_injected_ = true;
     co_return false;
   }
-  if (trouble_ == Trouble::hold_answer) {
+  if (trouble_ == RelayFault::hold_answer) {
     has_injected_ = true;
     boost::system::error_code released;
     co_await held_.async_wait(asio::redirect_error(asio::use_awaitable, released));

@@ -17,7 +17,7 @@
 
 namespace faultrig::live {
 
-enum class Trouble {
+enum class RelayFault {
   none,
   lose_request,  // drop the request with the value, and close the connection
   lose_answer,   // drop the response, and close the connection
@@ -32,7 +32,7 @@ class Relay {
 
   // Starts watching for `text`, and injects the fault once into the connection that carries it.
   // `turns` is what turns() returned after a successful write.
-  void expect(std::string text, Trouble trouble = Trouble::none, int turns = 0);
+  void expect(std::string text, RelayFault trouble = RelayFault::none, int turns = 0);
   int copies() const { return copies_; }  // how often the text was sent since expect()
   int turns() const { return turns_; }    // turns since the text was sent
   bool has_injected() const { return has_injected_; }
@@ -53,7 +53,7 @@ class Relay {
   boost::asio::ip::tcp::acceptor acceptor_;
   boost::asio::steady_timer held_;
   std::string text_;
-  Trouble trouble_ = Trouble::none;
+  RelayFault trouble_ = RelayFault::none;
   int awaited_turns_ = 0;
   int copies_ = 0, turns_ = 0, connections_ = 0;
   int round_ = 0;  // grows with expect()

@@ -72,7 +72,7 @@ bool list_shows(const Value& answer, const Value& value) {
 
 namespace asio = boost::asio;
 using asio::ip::tcp;
-using Result = TrialStep::Result;
+using Result = ClientTestStep::Result;
 
 constexpr std::size_t long_text = 100'000;  // more than usual buffers of lines hold
 
@@ -138,7 +138,7 @@ NodeAddress read_address(const std::string& text) {
 
 class Trier {
  public:
-  explicit Trier(const Trial& trial)
+  explicit Trier(const ClientTestConfig& trial)
       : trial_(trial),
         store_(loop_),
         relay_(loop_, trial.server.empty() ? store_.address() : read_address(trial.server)) {
@@ -152,16 +152,16 @@ class Trier {
     if (words_->takes_text) read_what_nobody_wrote();
     if (words_->takes_text) keep_long_text();
     find_no_server();
-    suffer("the connection breaks before the request arrives", Trouble::lose_request);
-    suffer("the connection breaks before the response arrives", Trouble::lose_answer);
-    suffer("the response is late", Trouble::hold_answer);
+    suffer("the connection breaks before the request arrives", RelayFault::lose_request);
+    suffer("the connection breaks before the response arrives", RelayFault::lose_answer);
+    suffer("the response is late", RelayFault::hold_answer);
     return !has_failed_;
   }
 
  private:
-  void tell(const TrialStep& step) {
+  void tell(const ClientTestStep& step) {
     has_failed_ = has_failed_ || step.result == Result::failed;
-    if (trial_.tell) trial_.tell(step);
+    if (trial_.on_step) trial_.on_step(step);
   }
   void pass(const std::string& name) { tell({name, Result::passed, "", ""}); }
   void fail(const std::string& name, const std::string& found, const std::string& advice) {
@@ -216,7 +216,7 @@ class Trier {
     fail("the requests of a workload", "it rejects all of them as not supported",
          fmt::format("implement the requests of workload {}",
                      trial_.workload.empty()
-                         ? fmt::format("{}", fmt::join(workloads_to_try(), " or "))
+                         ? fmt::format("{}", fmt::join(client_test_workloads(), " or "))
                          : trial_.workload));
     return false;
   }
@@ -233,7 +233,7 @@ class Trier {
     if (relay_.connections() == 0) {
       fail(name, fmt::format("it never connected to {}:{}", here_.node.ip, here_.node.port),
            "pass it the address: put {address}:{port} into its command");
-    } else if (store_.heard_strange_words()) {
+    } else if (store_.saw_unknown_protocol()) {
       fail(name, "it speaks a protocol that the built-in store does not support",
            "start your own server and pass its address, as in --server 127.0.0.1:5432");
     } else if (!says_done(written)) {
@@ -283,7 +283,7 @@ class Trier {
          "wait for the server's response, even if the driver queues requests");
   }
 
-  void suffer(const std::string& name, Trouble trouble) {
+  void suffer(const std::string& name, RelayFault trouble) {
     if (normal_copies_ == 0) {
       return tell({name, Result::left_out, "the value is not recognizable in what it sends", ""});
     }
@@ -320,12 +320,12 @@ class Trier {
   }
 
   // A client that gets no answer may ask again after a time limit of its own: it gets some time.
-  std::optional<RpcResult> ask_patiently(const Value& body, Trouble trouble) {
+  std::optional<RpcResult> ask_patiently(const Value& body, RelayFault trouble) {
     asio::steady_timer timer(loop_);
     const auto is_over = std::make_shared<bool>(false);
     bool is_waiting = false;
     return ask_until(*client_, body, [&] {
-      if (trouble == Trouble::hold_answer && relay_.has_injected() && !is_waiting) {
+      if (trouble == RelayFault::hold_answer && relay_.has_injected() && !is_waiting) {
         is_waiting = true;
         timer.expires_after(trial_.withhold_for);
         timer.async_wait([is_over](boost::system::error_code) { *is_over = true; });
@@ -334,7 +334,7 @@ class Trier {
     });
   }
 
-  const Trial& trial_;
+  const ClientTestConfig& trial_;
   asio::io_context loop_;
   StoreServer store_;
   Relay relay_;
@@ -361,7 +361,7 @@ const std::vector<TrialWords>& trial_words() {
   return all;
 }
 
-const std::vector<std::string>& workloads_to_try() {
+const std::vector<std::string>& client_test_workloads() {
   static const std::vector<std::string> names = [] {
     std::vector<std::string> all;
     for (const TrialWords& words : trial_words()) all.push_back(words.workload);
@@ -370,8 +370,8 @@ const std::vector<std::string>& workloads_to_try() {
   return names;
 }
 
-bool try_clients(const Trial& trial) {
-  const std::vector<std::string>& known = workloads_to_try();
+bool run_client_test(const ClientTestConfig& trial) {
+  const std::vector<std::string>& known = client_test_workloads();
   if (!trial.workload.empty() && std::ranges::count(known, trial.workload) == 0) {
     throw UsageError(fmt::format("clients cannot be tested with workload `{}`", trial.workload),
                      did_you_mean(trial.workload, known));

@@ -15,7 +15,7 @@
 namespace faultrig::live {
 
 // The result of one scenario of the client test.
-struct TrialStep {
+struct ClientTestStep {
   enum class Result { passed, failed, left_out };
   std::string name;  // "the connection ends before the answer"
   Result result = Result::passed;
@@ -24,21 +24,22 @@ struct TrialStep {
 };
 
 // The configuration of a client test.
-struct Trial {
+struct ClientTestConfig {
   // Returns a factory of clients for a node at this address.
   std::function<ClientMaker(NodeAddress node)> maker;
   std::string server;                             // "127.0.0.1:5432"; empty: the built-in store
   std::string workload;                           // empty: the first that the client supports
   std::chrono::milliseconds withhold_for{3'000};  // how long a response is withheld
   std::chrono::milliseconds timeout{10'000};      // for all other requests
-  std::function<void(const TrialStep&)> tell;     // receives each result as soon as it is known
+  std::function<void(const ClientTestStep&)>
+      on_step;  // receives each result as soon as it is known
 };
 
 // Runs all scenarios and returns whether none failed. Throws EnvironmentError if a client cannot be
 // started, and UsageError for an unsupported workload.
-bool try_clients(const Trial& trial);
+bool run_client_test(const ClientTestConfig& trial);
 
 // Returns the workloads that the client test supports.
-const std::vector<std::string>& workloads_to_try();
+const std::vector<std::string>& client_test_workloads();
 
 }  // namespace faultrig::live

@@ -108,11 +108,11 @@ struct Chosen {  // the command proposed for this slot in this ballot is chosen
 struct Heartbeat {
   static constexpr std::string_view type = "heartbeat";
   Ballot ballot;
-  Slot executed = 0;    // the last slot that the leader has executed
-  Slot everywhere = 0;  // slots up to here are durable on all members, and may be forgotten
-  static constexpr auto fields =
-      std::tuple(field("ballot", &Heartbeat::ballot), field("everywhere", &Heartbeat::everywhere),
-                 field("executed", &Heartbeat::executed));
+  Slot executed = 0;            // the last slot that the leader has executed
+  Slot durable_everywhere = 0;  // slots up to here are durable on all members, and may be forgotten
+  static constexpr auto fields = std::tuple(field("ballot", &Heartbeat::ballot),
+                                            field("everywhere", &Heartbeat::durable_everywhere),
+                                            field("executed", &Heartbeat::executed));
 };
 struct Progress {  // answers a heartbeat
   static constexpr std::string_view type = "progress";
@@ -160,7 +160,7 @@ struct Faults {
 };
 
 // The reply to send once a record is durable: Promise for `proposer`, or Accepted for `voter`.
-struct Waiting {
+struct PendingReply {
   enum class For { nobody, proposer, voter } who = For::nobody;
   Place to = 0;
   Ballot ballot{};
@@ -168,8 +168,8 @@ struct Waiting {
 };
 
 template <typename Machine>
-class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, Waiting> {
-  using Base = ClusterNode<PaxosNode<Machine>, Message, Record, Waiting>;
+class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, PendingReply> {
+  using Base = ClusterNode<PaxosNode<Machine>, Message, Record, PendingReply>;
 
  public:
   explicit PaxosNode(typename Machine::Config config = {}, typename Machine::Bugs bugs = {})
@@ -206,7 +206,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     }
     return static_cast<std::size_t>(chosen > 0 ? chosen : this->cluster_size() / 2 + 1);
   }
-  void await_leader() {
+  void reset_election_timer() {
     this->set_timer(election, rng_.between(config_.election_ms, 2 * config_.election_ms));
   }
 
@@ -224,7 +224,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     safe_ = executed_;
     life_ = rng_.between(1, std::int64_t{1} << 52);
     this->trace("paxos.recover", {{"executed", executed_}});
-    await_leader();
+    reset_election_timer();
   }
 
   void on_timer(TimerId timer) {
@@ -236,10 +236,10 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     for (const auto& [place, safe] : progress_) everywhere = std::min(everywhere, safe);
     this->send_to_all(Heartbeat{ballot_, executed_, everywhere});
     // Resend proposals that are still not chosen. They were probably lost, and block later slots.
-    for (Slot slot = executed_ + 1; slot < proposed_long_ago_; ++slot) {
+    for (Slot slot = executed_ + 1; slot < resend_below_; ++slot) {
       if (!learned_.contains(slot)) this->send_to_all(accepted_.at(slot));
     }
-    proposed_long_ago_ = next_;
+    resend_below_ = next_;
     forget(everywhere);
     this->set_timer(heartbeat, config_.heartbeat_ms);
   }
@@ -275,7 +275,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   // --- phase 1 ---
 
   void campaign() {
-    await_leader();
+    reset_election_timer();
     if (leads_) return;
     leader_.reset();
     const std::int64_t round = std::max(promised_.first, highest_round_) + 1;
@@ -283,7 +283,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     promised_ = ballot_;
     promises_.clear();
     found_.clear();
-    this->add(Promised{ballot_}, {Waiting::For::proposer, this->place(), ballot_, executed_ + 1});
+    this->add(Promised{ballot_},
+              {PendingReply::For::proposer, this->place(), ballot_, executed_ + 1});
   }
   void handle(Place from, const Prepare& message) {
     // Reject the ballot unless it is higher than every one promised so far.
@@ -292,10 +293,10 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     if (!is_above) return this->send(from, Reject{promised_});
     follow(message.ballot);
     this->add(Promised{message.ballot},
-              {Waiting::For::proposer, from, message.ballot, message.from});
-    await_leader();
+              {PendingReply::For::proposer, from, message.ballot, message.from});
+    reset_election_timer();
   }
-  Promise promise(const Waiting& asked) const {
+  Promise promise(const PendingReply& asked) const {
     Promise promise{asked.ballot, {}};
     for (auto at = accepted_.lower_bound(asked.slot); at != accepted_.end(); ++at) {
       if (!log_.contains(at->first)) promise.accepted.push_back(at->second);
@@ -327,7 +328,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
       const auto known = found_.find(slot);
       propose(slot, known == found_.end() ? Command{} : known->second.command);
     }
-    proposed_long_ago_ = 0;
+    resend_below_ = 0;
     this->set_timer(heartbeat, 0);
   }
   // Adopts another proposer's ballot and steps down. With the bug accepts_below_promise, an old
@@ -349,7 +350,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     }
     const Accept accept{ballot_, slot, std::move(command)};
     accepted_[slot] = accept;
-    this->add(accept, {Waiting::For::voter, this->place(), ballot_, slot});
+    this->add(accept, {PendingReply::For::voter, this->place(), ballot_, slot});
     this->send_to_all(accept);
   }
   void handle(Place from, const Accept& message) {
@@ -358,9 +359,9 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     }
     follow(message.ballot);
     leader_ = from;
-    await_leader();
+    reset_election_timer();
     accepted_[message.slot] = message;
-    this->add(message, {Waiting::For::voter, from, message.ballot, message.slot});
+    this->add(message, {PendingReply::For::voter, from, message.ballot, message.slot});
   }
   void handle(Place from, const Accepted& message) {
     if (!leads_ || message.ballot != ballot_ || message.slot <= executed_) return;
@@ -373,14 +374,14 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     this->send_to_all(Chosen{ballot_, message.slot});
   }
 
-  void on_safe(const Record& record, const Waiting& waiting) {
+  void on_safe(const Record& record, const PendingReply& waiting) {
     if (const auto* executed = std::get_if<Executed>(&record)) safe_ = executed->slot;
-    if (waiting.who == Waiting::For::proposer) {
+    if (waiting.who == PendingReply::For::proposer) {
       // A ballot is announced only once it is durable, so that a restart cannot reuse it.
       const bool is_own = waiting.to == this->place() && waiting.ballot == promised_;
       if (is_own) this->send_to_all(Prepare{waiting.ballot, waiting.slot});
       tell(waiting.to, promise(waiting));
-    } else if (waiting.who == Waiting::For::voter) {
+    } else if (waiting.who == PendingReply::For::voter) {
       tell(waiting.to, Accepted{waiting.ballot, waiting.slot});
     }
   }
@@ -434,8 +435,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     if (message.ballot < promised_) return this->send(from, Reject{promised_});
     follow(message.ballot);
     leader_ = from;
-    await_leader();
-    forget(message.everywhere);
+    reset_election_timer();
+    forget(message.durable_everywhere);
     this->send(from, Progress{safe_, executed_});
   }
   void handle(Place from, const Progress& message) {
@@ -482,7 +483,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   std::set<Place> promises_;
   std::map<Slot, Accept> found_;  // each slot's highest-ballot proposal among the promises
   Slot next_ = 1;
-  Slot proposed_long_ago_ = 0;  // lower slots were proposed before the last heartbeat
+  Slot resend_below_ = 0;  // lower slots were proposed before the last heartbeat
   std::map<Slot, std::multiset<Place>> votes_;
   std::map<Place, Slot> progress_;
   // For its clients.

@@ -57,33 +57,33 @@ std::string in_words(ReadSubject subject, const Value& content) {
 // What the operation changes or, with `reads`, what it reads. A cas counts as a change, whether it
 // will be one or not.
 template <typename Visit>
-void Invariants::for_each_place(OperationKind kind, const Value& operation, bool reads,
-                                Visit visit) {
+void Invariants::for_each_object(OperationKind kind, const Value& operation, bool reads,
+                                 Visit visit) {
   if (kind == OperationKind::transaction) {
     for (const Value& access : body_field(operation, "txn")->as_list()) {
-      if (is_write_access(access) != reads) visit(Place(ReadSubject::key, access.as_list()[1]));
+      if (is_write_access(access) != reads) visit(ObjectId(ReadSubject::key, access.as_list()[1]));
     }
     return;
   }
   if (reads_only(kind) != reads) return;
   using enum OperationKind;
   if (kind == read || kind == write || kind == cas) {
-    visit(Place(ReadSubject::key, *body_field(operation, "key")));
+    visit(ObjectId(ReadSubject::key, *body_field(operation, "key")));
   } else if (kind == read_set || kind == add_element) {
-    visit(Place(ReadSubject::set, Value()));
+    visit(ObjectId(ReadSubject::set, Value()));
   } else if (kind == read_counter || kind == add_delta) {
-    visit(Place(ReadSubject::counter, Value()));
+    visit(ObjectId(ReadSubject::counter, Value()));
   }
 }
 
-Value Invariants::content_of(const Place& place) const {
+Value Invariants::content_of(const ObjectId& place) const {
   if (place.first == ReadSubject::set) return unless_zero(machine_.set().digest());
   if (place.first == ReadSubject::counter) return unless_zero(machine_.counter());
   const Value* value = machine_.registers().find(place.second);
   return value == nullptr ? Value() : *value;
 }
 
-const std::vector<Invariants::Change>& Invariants::changes_of(const Place& place) const {
+const std::vector<Invariants::Change>& Invariants::changes_of(const ObjectId& place) const {
   static const std::vector<Change> none;
   const auto known = changes_.find(place);
   return known == changes_.end() ? none : known->second;
@@ -94,7 +94,7 @@ const std::vector<Invariants::Change>& Invariants::changes_of(const Place& place
   if (!command.command) return;
   committed_requests_.insert(request_key(command.command->client, command.command->id));
   if (!command.change) return;
-  for_each_place(*command.change, command.command->operation, false, [&](const Place& place) {
+  for_each_object(*command.change, command.command->operation, false, [&](const ObjectId& place) {
     std::vector<Change>& changes = changes_[place];
     Value content = content_of(place);
     if (!changes.empty() && changes.back().content == content) return;
@@ -123,7 +123,7 @@ void Invariants::on_reply(const Message& reply) {
                              ? changing_transactions_.contains(key)
                              : type.ends_with("_ok") && !is_same_text(type, "read_ok");
   if (says_done && !committed_requests_.contains(key)) {
-    report("acknowledged-write", why_unfounded(reply),
+    report("acknowledged-write", explain_uncommitted_ack(reply),
            "{} tells {} that request {} took effect, and it is not committed", reply.src,
            reply.dest, id_in(reply));
   }
@@ -133,7 +133,7 @@ void Invariants::on_reply(const Message& reply) {
 
 void Invariants::check_read(const OpenRead& read, const Message& reply) {
   std::size_t number = 0;
-  for_each_place(read.kind, read.operation, true, [&](const Place& place) {
+  for_each_object(read.kind, read.operation, true, [&](const ObjectId& place) {
     const std::optional<Value> answer = answer_in(reply.body, place.first, number++);
     if (!answer || is_possible(place, read.asked_at, *answer)) return;
     const std::string what = place.first == ReadSubject::key   ? "key " + place.second.to_string()
@@ -146,7 +146,7 @@ void Invariants::check_read(const OpenRead& read, const Message& reply) {
 }
 
 // What it was when it was asked, or at any time since.
-bool Invariants::is_possible(const Place& place, Index asked_at, const Value& answer) const {
+bool Invariants::is_possible(const ObjectId& place, Index asked_at, const Value& answer) const {
   const std::vector<Change>& changes = changes_of(place);
   auto at = std::ranges::upper_bound(changes, asked_at, {}, &Change::index);
   if (at != changes.begin()) {
@@ -163,7 +163,7 @@ const RaftNode* Invariants::answerer_of(const Message& reply) const {
   return node != nullptr && node->name() == reply.src ? node : nullptr;
 }
 
-Invariants::Facts Invariants::why_unfounded(const Message& reply) const {
+Invariants::Facts Invariants::explain_uncommitted_ack(const Message& reply) const {
   const auto holders = std::ranges::count_if(nodes_, [&](const RaftNode* node) {
     if (node == nullptr) return false;
     for (Index index = node->log().last_index(); index > node->log().base_index(); --index) {
@@ -183,7 +183,7 @@ Invariants::Facts Invariants::why_unfounded(const Message& reply) const {
   return facts;
 }
 
-Invariants::Facts Invariants::why_stale(const Place& place, const Value& answer,
+Invariants::Facts Invariants::why_stale(const ObjectId& place, const Value& answer,
                                         const Message& reply) const {
   const std::vector<Change>& changes = changes_of(place);
   const bool was_committed =

@@ -11,7 +11,7 @@ namespace faultrig::raft_kv {
 // Cost: O(log n) for a change of role, term or vote.
 void Invariants::check_elections(const Step& step) {
   const Seen& before = step.before;
-  if (step.is_start && before.lives > 0) check_promises(step);
+  if (step.is_start && before.lives > 0) check_persistent_state(step);
   if (!step.is_start && before.role != Role::follower && step.node.role() == Role::follower &&
       before.term == step.node.term()) {
     ++step.before.step_downs;
@@ -45,7 +45,7 @@ void Invariants::check_one_vote(const Step& step) {
 }
 
 // What was on the disk before and is not there now.
-void Invariants::check_promises(const Step& step) {
+void Invariants::check_persistent_state(const Step& step) {
   const HardState& before = step.before.promised;
   const HardState& now = step.node.promised();
   const char* missing = nullptr;
@@ -93,14 +93,14 @@ void Invariants::check_members(const Step& step, const LogChange& change) {
   for (Index index = change.kept + 1; index <= log.last_index(); ++index) {
     if (!log.at(index).command->members) continue;
     names_members = true;
-    if (step.leads_on()) check_change(step, index);
+    if (step.is_still_leader()) check_change(step, index);
   }
   const bool is_other = step.is_start || change.cut > 0 || change.is_new;
   has_seen_changes_ = has_seen_changes_ || names_members;
   if (!names_members && (!is_other || !has_seen_changes_)) return;
   // Where a snapshot ends beyond what anybody showed, it may say more than is known here.
   if (log.base_index() > committed()) return;
-  if (step.node.members() == members_after(step.node)) return;
+  if (step.node.members() == expected_members(step.node)) return;
   report("members-of-log",
          {step.is_start    ? "after a restart"
           : change.is_new  ? "after a snapshot was installed"
@@ -129,7 +129,7 @@ void Invariants::check_change(const Step& step, Index index) {
          node.name(), node.term(), index, text);
 }
 
-std::vector<NodeNumber> Invariants::members_after(const RaftNode& node) const {
+std::vector<NodeNumber> Invariants::expected_members(const RaftNode& node) const {
   const Log& log = node.log();
   const std::vector<std::string>* names = nullptr;
   for (Index index = log.last_index(); index > log.base_index() && names == nullptr; --index) {

@@ -36,17 +36,17 @@ void Invariants::check_log(const Step& step, const LogChange& change) {
   for (Index index = change.kept + 1; index <= step.node.log().last_index(); ++index) {
     check_appended(step.node, index);
   }
-  if (!step.is_start && change.cut > 0) check_cut(step, change);
+  if (!step.is_start && change.cut > 0) check_truncation(step, change);
 }
 
 void Invariants::check_appended(const RaftNode& node, Index index) {
   const Entry& entry = node.log().at(index);
-  const Row row{entry.term, entry.digest, node.log().term_at(index - 1).value_or(0)};
+  const EntrySummary row{entry.term, entry.digest, node.log().term_at(index - 1).value_or(0)};
   const auto place = static_cast<std::size_t>(index);
   if (rows_.size() <= place) rows_.resize(place + 1);
   if (rows_[place].term == 0) rows_[place] = row;
   const bool is_first = rows_[place].term == row.term;
-  const Row& known =
+  const EntrySummary& known =
       is_first ? rows_[place] : more_rows_.emplace(std::pair(index, row.term), row).first->second;
   if (known.digest == row.digest && known.before == row.before) return;
   const bool is_behind_another = known.before != row.before;
@@ -58,9 +58,9 @@ void Invariants::check_appended(const RaftNode& node, Index index) {
                            : "has another command elsewhere");
 }
 
-void Invariants::check_cut(const Step& step, const LogChange& change) {
+void Invariants::check_truncation(const Step& step, const LogChange& change) {
   const RaftNode& node = step.node;
-  if (step.leads_on()) {
+  if (step.is_still_leader()) {
     report("leader-append-only", {}, "{} leads term {} and cuts its log behind entry {}",
            node.name(), node.term(), change.kept);
   }
@@ -80,8 +80,8 @@ void Invariants::check_commits(const Step& step) {
   const Index before = step.before.commit;
   const Index now = step.node.commit_index();
   if (step.is_new_leader()) check_new_leader(step.node);
-  if (!step.is_start) check_direction(step);
-  if (step.leads_on() && now > before) check_leaders_commit(step.node);
+  if (!step.is_start) check_monotonic_indexes(step);
+  if (step.is_still_leader() && now > before) check_leaders_commit(step.node);
   if (!step.is_start && now == before) return;
   // After a restart a node may find its commits again from the start.
   for (Index index = step.is_start ? 1 : std::min(before, now) + 1; index <= now; ++index) {
@@ -160,7 +160,7 @@ void Invariants::check_leaders_commit(const RaftNode& node) {
          node.cluster_size());
 }
 
-void Invariants::check_direction(const Step& step) {
+void Invariants::check_monotonic_indexes(const Step& step) {
   const RaftNode& node = step.node;
   const bool is_snapshots = node.applied_index() == node.snapshot().last_index;
   const auto check = [&](const char* property, const char* what, Index before, Index now) {

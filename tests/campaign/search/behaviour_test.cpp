@@ -19,7 +19,7 @@ struct Line {
 };
 
 RunNotes notes_of(const std::vector<Line>& lines) {
-  NoteTaker taker;
+  CoverageRecorder taker;
   for (const Line& line : lines) {
     taker.on_trace(milliseconds(line.at_ms), line.node,
                    TraceEffect{line.event, Value::map({{"term", line.term}})});
@@ -30,7 +30,7 @@ RunNotes notes_of(const std::vector<Line>& lines) {
 std::set<std::uint32_t> features_of(const std::vector<Line>& lines,
                                     const std::vector<FaultRecord>& faults = {}) {
   std::set<std::uint32_t> all;
-  for (const Feature& feature : behaviour_of(notes_of(lines), faults)) all.insert(feature);
+  for (const Feature& feature : coverage_features(notes_of(lines), faults)) all.insert(feature);
   return all;
 }
 
@@ -68,18 +68,18 @@ TEST(Behaviour, what_is_said_all_the_time_counts_for_nothing) {
 }
 
 TEST(Behaviour, messages_and_refusals_are_enough) {
-  NoteTaker taker;
+  CoverageRecorder taker;
   taker.on_message(milliseconds(1), 0, 1, Value::map({{"type", "vote"}, {"term", 3}}));
   taker.on_message(milliseconds(2), 0, 1, Value());  // a form of the nodes' own
   taker.on_message(milliseconds(2), 0, 1, Value::map({{"type", 7}}));
   taker.on_answer(milliseconds(3), 1, Value::map({{"type", "error"}, {"code", 11}}));
   const RunNotes notes = taker.take();
   EXPECT_EQ(notes.names, (std::vector<std::string>{"message vote", "error 11"}));
-  EXPECT_FALSE(behaviour_of(notes, {}).empty());
+  EXPECT_FALSE(coverage_features(notes, {}).empty());
 }
 
 TEST(Behaviour, a_program_that_invents_names_without_end_is_noted_all_the_same) {
-  NoteTaker taker;
+  CoverageRecorder taker;
   for (int i = 0; i < 5'000; ++i) {
     taker.on_message(milliseconds(i), 0, 0, Value::map({{"type", "odd-" + std::to_string(i)}}));
   }

@@ -72,23 +72,23 @@ TEST(RunVariant, a_crowd_has_more_clients_and_requests_within_bounds) {
   SearchTactic way;
   way.load = 4;
   const auto runner = make_simulation_runner(experiment_of(ready));
-  const VariantOptions means = search_context(*runner).means;
-  const RunVariant variant = fresh_variant(plan, way, 1, means, Random(1));
-  EXPECT_FALSE(variant.is_seed_alone());
+  const VariantOptions means = search_context(*runner).variant_options;
+  const RunVariant variant = draw_run_variant(plan, way, 1, means, Random(1));
+  EXPECT_FALSE(variant.is_plain_seed());
   EXPECT_EQ(plan_of(plan, variant, means).clients, 20);
   EXPECT_EQ(plan_of(plan, variant, means).rate, 400);
   plan.clients = 100;
   EXPECT_EQ(plan_of(plan, variant, means).clients, 100);
-  EXPECT_TRUE(fresh_variant(plan, way, 1, {}, Random(1)).is_seed_alone());  // as in a machine
+  EXPECT_TRUE(draw_run_variant(plan, way, 1, {}, Random(1)).is_plain_seed());  // as in a machine
 }
 
 std::multiset<std::string> families_in_storm(const std::string& nemesis, int injections) {
   const RunPlan plan = simulated_plan("", nemesis);
   const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
   const auto runner = make_simulation_runner(experiment_of(ready));
-  const VariantOptions means = search_context(*runner).means;
+  const VariantOptions means = search_context(*runner).variant_options;
   const SearchTactic way{0.5, {}, {}, 0, 0.25, injections};
-  const RunPlan storm = plan_of(plan, fresh_variant(plan, way, 1, means, Random(1)), means);
+  const RunPlan storm = plan_of(plan, draw_run_variant(plan, way, 1, means, Random(1)), means);
   EXPECT_EQ(storm.rate, plan.rate / 4);
   EXPECT_EQ(storm.clients, plan.clients);
   std::multiset<std::string> families;
@@ -114,7 +114,7 @@ TEST(RunVariant, a_storm_has_each_family_of_the_plan_in_turn_and_no_other) {
 
 TEST(WorkShares, the_opening_costs_less_than_a_whole_run) {
   for (const double shortest : {0.04, 0.25, 0.5, 1.0}) {
-    WorkShares shares(shortest);
+    TacticScheduler shares(shortest);
     double length = 0;
     for (std::size_t way = 0; (way = shares.next()) != 0;) {
       length += std::max(shortest, search_tactics[way].thinned_length());
@@ -128,12 +128,12 @@ TEST(RunVariant, a_slower_network_is_asked_for_nothing_in_time) {
   const RunPlan plan = simulated_plan("progress_ms = 3000", "[nemesis]\nfaults = [\"swarm\"]\n");
   const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
   const auto runner = make_simulation_runner(experiment_of(ready));
-  const VariantOptions means = search_context(*runner).means;
+  const VariantOptions means = search_context(*runner).variant_options;
   RunVariant variant;
-  EXPECT_TRUE(variant.is_seed_alone());
+  EXPECT_TRUE(variant.is_plain_seed());
   EXPECT_EQ(plan_of(plan, variant, means).progress, milliseconds(3'000));
   variant.latency = milliseconds(50);
-  EXPECT_FALSE(variant.is_seed_alone());
+  EXPECT_FALSE(variant.is_plain_seed());
   const RunPlan slow = plan_of(plan, variant, means);
   EXPECT_EQ(slow.progress, milliseconds(0));
   EXPECT_EQ(backend_options(slow, "sim").integer("latency_max_us", 0, 0, INT64_MAX), 50'000);
@@ -143,7 +143,7 @@ TEST(RunVariant, a_network_that_the_plan_describes_stays_as_it_is) {
   const RunPlan plan = simulated_plan("", "[sim]\nlatency_max_us = 900\n");
   const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
   const auto runner = make_simulation_runner(experiment_of(ready));
-  EXPECT_FALSE(search_context(*runner).means.slow_down);
+  EXPECT_FALSE(search_context(*runner).variant_options.slow_down);
 }
 
 TEST(RunVariant, what_is_promised_in_time_keeps_its_network_and_its_load) {
@@ -152,9 +152,9 @@ TEST(RunVariant, what_is_promised_in_time_keeps_its_network_and_its_load) {
   for (const RunPlan& plan : {with_deadline, simulated_plan("converge_ms = 2000")}) {
     const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
     const auto runner = make_simulation_runner(experiment_of(ready));
-    const VariantOptions means = search_context(*runner).means;
+    const VariantOptions means = search_context(*runner).variant_options;
     EXPECT_FALSE(means.slow_down);
-    EXPECT_FALSE(means.takes_loads);
+    EXPECT_FALSE(means.allows_load_changes);
   }
 }
 
@@ -171,12 +171,12 @@ TEST(RunVariant, a_wrong_branch_is_refused_with_its_place) {
 }
 
 TEST(WorkShares, every_way_gets_its_share) {
-  WorkShares shares;
+  TacticScheduler shares;
   std::array<double, search_tactics.size()> work{};
   for (int i = 0; i < 2'000; ++i) {
     const std::size_t way = shares.next();
     work[way] += 10;
-    shares.note(way, 10);
+    shares.record_work(way, 10);
   }
   for (std::size_t way = 0; way < work.size(); ++way) {
     EXPECT_NEAR(work[way] / 20'000, search_tactics[way].share, 0.01) << way;

@@ -29,7 +29,7 @@ std::string session_refusal(const std::string& text) {
   return "";
 }
 
-IsolationAnswer judged(const std::string& text, IsolationLevel level) {
+IsolationResult judged(const std::string& text, IsolationLevel level) {
   const AnyHistory read = read_any_history(text, "h");
   const TransactionHistory history =
       transaction_history(read.history.operations(), {}, true, read.has_real_time);
@@ -113,7 +113,7 @@ TEST(SessionHistory, nothing_is_said_of_real_time) {
   using enum IsolationLevel;
   EXPECT_EQ(judged(kept, strong_session_serializable)[strong_session_serializable],
             Validity::valid);
-  const IsolationAnswer strict = judged(kept, strict_serializable);
+  const IsolationResult strict = judged(kept, strict_serializable);
   EXPECT_EQ(strict[strict_serializable], Validity::unknown);
   EXPECT_NE(strict.why_unknown.find("no real-time order"), std::string::npos);
   const std::string broken = "w 1 5\n---\nr 1 0\n";  // one session

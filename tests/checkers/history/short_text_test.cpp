@@ -29,7 +29,7 @@ TEST(ShortText, of_every_length_is_read_whole) {
     for (std::size_t i = size; i > 0; --i) {
       number = (number << 8) | static_cast<unsigned char>(letters[i - 1]);
     }
-    EXPECT_EQ(few_bytes(letters.data(), size), number) << size;
+    EXPECT_EQ(load_bytes(letters.data(), size), number) << size;
   }
 }
 

@@ -124,7 +124,7 @@ TEST(GrowingRegister, agrees_with_the_general_search) {
     const std::vector<Operation> operations = GrowingHistory(seed).make();
     std::vector<const Operation*> pointers;
     for (const Operation& operation : operations) pointers.push_back(&operation);
-    ModelBehind<KvMapModel> model{Value()};
+    ModelAdapter<KvMapModel> model{Value()};
     const std::vector<Interval> intervals = intervals_of(model, pointers);
     const auto decision = search_growing_register(model, intervals, growing_limits);
     if (!decision) continue;
@@ -144,7 +144,7 @@ TEST(GrowingRegister, agrees_with_the_general_search) {
       ++untold;
       continue;
     }
-    ASSERT_EQ(what_is_wrong_with(decision->result.order, intervals, model), "")
+    ASSERT_EQ(linearization_error(decision->result.order, intervals, model), "")
         << "seed " << seed << "\n"
         << drawn;
   }
@@ -160,7 +160,7 @@ TEST(GrowingRegister, a_missed_mutation_is_a_contradiction_that_needs_its_read) 
     const std::vector<Operation> operations = GrowingHistory(seed).make();
     std::vector<const Operation*> pointers;
     for (const Operation& operation : operations) pointers.push_back(&operation);
-    ModelBehind<KvMapModel> model{Value()};
+    ModelAdapter<KvMapModel> model{Value()};
     const std::vector<Interval> intervals = intervals_of(model, pointers);
     const auto has_order = [&](const std::vector<Interval>& some) {
       return Search(model, some, growing_limits).run().end == SearchEnd::linearizable;

@@ -80,7 +80,7 @@ JudgedCollections hold_against_every_order(Collection collection, const std::str
     const std::vector<Operation> operations = operations_of(history, put, take);
     std::vector<const Operation*> pointers;
     for (const Operation& operation : operations) pointers.push_back(&operation);
-    ModelBehind<M> model{Value()};
+    ModelAdapter<M> model{Value()};
     const std::vector<Interval> intervals = intervals_of(model, pointers);
     const SearchResult result = search(model, intervals);
     const bool expected = has_legal_order(collection, history);
@@ -88,7 +88,7 @@ JudgedCollections hold_against_every_order(Collection collection, const std::str
     EXPECT_EQ(result.end, end) << "seed " << seed << "\n" << describe(history);
     if (result.end != end) return judged;
     if (expected) {
-      const std::string flaw = what_is_wrong_with(result.order, intervals, model);
+      const std::string flaw = linearization_error(result.order, intervals, model);
       EXPECT_EQ(flaw, "") << "seed " << seed << "\n" << describe(history);
       if (!flaw.empty()) return judged;
     }
@@ -162,12 +162,12 @@ TEST(RepeatedValues, long_stacks_with_unknown_outcomes_take_few_steps) {
         operations_of(with_few_values(random_collection(options, seed), 3), "push", "pop");
     std::vector<const Operation*> pointers;
     for (const Operation& operation : operations) pointers.push_back(&operation);
-    ModelBehind<StackModel> model{Value()};
+    ModelAdapter<StackModel> model{Value()};
     const std::vector<Interval> intervals = intervals_of(model, pointers);
     const SearchResult result =
         decide_stack(model, intervals, {5'000'000, repeated_limits.bytes}).result;
     ASSERT_EQ(result.end, SearchEnd::linearizable) << "seed " << seed;
-    EXPECT_EQ(what_is_wrong_with(result.order, intervals, model), "") << "seed " << seed;
+    EXPECT_EQ(linearization_error(result.order, intervals, model), "") << "seed " << seed;
   }
 }
 

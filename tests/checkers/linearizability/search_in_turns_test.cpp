@@ -40,7 +40,7 @@ struct CompiledHistory {
     for (const Operation& operation : operations) pointers.push_back(&operation);
     intervals = intervals_of(*model, pointers);
   }
-  ReadToRead from_read_to_read() const {
+  ReadToReadSearch from_read_to_read() const {
     return {*model, intervals, sum_weights(*model, intervals).value()};
   }
 
@@ -237,7 +237,7 @@ void expect_an_order(const CompiledHistory& history, const std::string& procedur
       search_in_turns(*history.model, history.intervals, ample_turns.after(0, 10'000'000));
   ASSERT_EQ(decision.result.end, SearchEnd::linearizable);
   EXPECT_EQ(decision.procedure, procedure);
-  EXPECT_EQ(what_is_wrong_with(decision.result.order, history.intervals, *history.model), "");
+  EXPECT_EQ(linearization_error(decision.result.order, history.intervals, *history.model), "");
 }
 
 TEST(SearchInTurns, decides_banks_and_registers_of_thirty_clients) {
@@ -269,7 +269,7 @@ CompiledHistory late_effect(ModelMaker make, const char* change, const char* loo
 SearchEnd end_of_deciding(const CompiledHistory& history) {
   const SearchResult result = decide(*history.model, history.intervals, ample_turns).result;
   if (result.end == SearchEnd::linearizable) {
-    EXPECT_EQ(what_is_wrong_with(result.order, history.intervals, *history.model), "");
+    EXPECT_EQ(linearization_error(result.order, history.intervals, *history.model), "");
   }
   return result.end;
 }

@@ -51,7 +51,7 @@ TEST(ModelWords, one_model_may_be_meant) {
 TEST(ModelWords, are_those_of_the_model) {
   const auto named = [](std::string_view model, const std::vector<Call>& calls) {
     std::string all;
-    const History history = in_words_of(model, history_with(calls));
+    const History history = rename_for_model(model, history_with(calls));
     for (const Operation& operation : history.operations()) all += operation.f + " ";
     return all;
   };

@@ -28,7 +28,7 @@ std::string live_verdict(const std::string& rule, const Events& events, const ch
   judge.note_healed(end_of_logs / 4);
   judge.finish(end_of_logs);
   if (!judge.broken().empty()) return "invalid";
-  return judge.not_judged().empty() ? "valid" : judge.not_judged().front();
+  return judge.unchecked_rules().empty() ? "valid" : judge.unchecked_rules().front();
 }
 
 // One log after the other. `is_complete`: every event has all fields.

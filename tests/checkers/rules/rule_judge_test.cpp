@@ -13,14 +13,14 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-const RuleJudge::Hearing simulated{3, true, {}};
-const RuleJudge::Hearing live{3, false, milliseconds(200)};
+const RuleJudge::Context simulated{3, true, {}};
+const RuleJudge::Context live{3, false, milliseconds(200)};
 
 NodeEvent event(int at_ms, const std::string& node, const std::string& name, Value::Map fields) {
   return {node, name, Value(std::move(fields)), milliseconds(at_ms)};
 }
 
-RuleJudge judge_of(const std::string& rule, const RuleJudge::Hearing& hearing,
+RuleJudge judge_of(const std::string& rule, const RuleJudge::Context& hearing,
                    const std::vector<NodeEvent>& events, Time end = seconds(60)) {
   RuleJudge judge({read_rule(rule)}, hearing);
   for (const NodeEvent& one : events) judge.take(one);
@@ -29,7 +29,7 @@ RuleJudge judge_of(const std::string& rule, const RuleJudge::Hearing& hearing,
 }
 
 // Empty where the rule holds.
-std::string broken_by(const std::string& rule, const RuleJudge::Hearing& hearing,
+std::string broken_by(const std::string& rule, const RuleJudge::Context& hearing,
                       const std::vector<NodeEvent>& events, Time end = seconds(60)) {
   const RuleJudge judge = judge_of(rule, hearing, events, end);
   return judge.broken().empty() ? "" : judge.broken().front().what;
@@ -115,7 +115,7 @@ TEST(RuleJudge, all_whom_the_event_names_must_have_spoken) {
         << "it names nobody";
   }
   EXPECT_EQ(judge_of(rule, simulated, {agreed("n1"), event(2, "n3", "decided", {{"id", 7}})})
-                .not_judged(),
+                .unchecked_rules(),
             std::vector<std::string>{"rule `" + rule +
                                      "` was not tried: no `decided` had id and members"});
 }
@@ -153,7 +153,7 @@ TEST(RuleJudge, nothing_passes_what_others_have_reached) {
   EXPECT_EQ(broken_by(rule, live, {written(1, 5), read(2, 6), written(3, 7)}), "")
       << "it may have been written before";
   EXPECT_NE(broken_by(rule, live, {written(1, 5), read(2, 8), written(3, 7)}), "");
-  EXPECT_EQ(judge_of(rule, simulated, {read(1, 5)}).not_judged().size(), 1u);
+  EXPECT_EQ(judge_of(rule, simulated, {read(1, 5)}).unchecked_rules().size(), 1u);
 }
 
 TEST(RuleJudge, an_empty_node_is_not_bound_by_the_one_before_it) {
@@ -180,7 +180,7 @@ TEST(RuleJudge, an_answer_must_come_in_time) {
   EXPECT_EQ(broken_by(rule, live, {asked, answered(1'250, 7)}), "") << "events are heard late";
   EXPECT_NE(broken_by(rule, simulated, {asked, answered(300, 8)}), "");
   EXPECT_EQ(broken_by(rule, simulated, {asked}, milliseconds(900)), "") << "time was not up";
-  EXPECT_EQ(judge_of(rule, simulated, {asked}, milliseconds(900)).not_judged().size(), 1u);
+  EXPECT_EQ(judge_of(rule, simulated, {asked}, milliseconds(900)).unchecked_rules().size(), 1u);
 }
 
 TEST(RuleJudge, what_was_lost_accuses_nobody) {
@@ -198,14 +198,14 @@ TEST(RuleJudge, what_was_lost_accuses_nobody) {
 
 TEST(RuleJudge, a_rule_that_met_nothing_says_so) {
   const std::string rule = "voted: one candidate per term, node";
-  EXPECT_EQ(judge_of(rule, simulated, {event(1, "n1", "elected", {})}).not_judged(),
+  EXPECT_EQ(judge_of(rule, simulated, {event(1, "n1", "elected", {})}).unchecked_rules(),
             std::vector<std::string>{"rule `" + rule + "` was not tried: no node logged `voted`"});
-  EXPECT_EQ(judge_of(rule, simulated, {event(1, "n1", "voted", {{"term", 1}})}).not_judged(),
+  EXPECT_EQ(judge_of(rule, simulated, {event(1, "n1", "voted", {{"term", 1}})}).unchecked_rules(),
             std::vector<std::string>{"rule `" + rule +
                                      "` was not tried: no `voted` had candidate and term"});
   EXPECT_TRUE(
       judge_of(rule, simulated, {event(1, "n1", "voted", {{"term", 1}, {"candidate", "n2"}})})
-          .not_judged()
+          .unchecked_rules()
           .empty());
 }
 
@@ -232,7 +232,7 @@ TEST(RuleJudge, a_leader_has_what_was_committed_in_lower_terms) {
   EXPECT_EQ(broken_by(complete_leaders, live, {committed(5, "n1", 3, 4), elected(9, "n2", 3, 3)}),
             "")
       << "of the same term";
-  EXPECT_EQ(judge_of(complete_leaders, live, {events[0]}).not_judged(),
+  EXPECT_EQ(judge_of(complete_leaders, live, {events[0]}).unchecked_rules(),
             std::vector<std::string>{"rule `" + std::string(complete_leaders) +
                                      "` was not tried: no node logged `committed`"});
 }
@@ -261,16 +261,16 @@ TEST(RuleJudge, nobody_is_accused_where_no_node_ever_logs_the_other_event) {
     for (const auto& hearing : {simulated, live}) {
       const RuleJudge judge = judge_of(rule, hearing, {event(1, "n1", "asked", {})});
       EXPECT_TRUE(judge.broken().empty()) << rule;
-      ASSERT_EQ(judge.not_judged().size(), 1u) << rule;
-      EXPECT_NE(judge.not_judged().front().find("no node logged"), std::string::npos);
+      ASSERT_EQ(judge.unchecked_rules().size(), 1u) << rule;
+      EXPECT_NE(judge.unchecked_rules().front().find("no node logged"), std::string::npos);
     }
   }
 }
 
 TEST(RuleJudge, where_a_pattern_finds_nothing_is_told) {
-  RuleJudge::Hearing hearing = live;
+  RuleJudge::Context hearing = live;
   hearing.patterns = {{"elected", "target.toml:12"}};
-  EXPECT_TEXT(judge_of("elected: one node per term", hearing, {}).not_judged());
+  EXPECT_TEXT(judge_of("elected: one node per term", hearing, {}).unchecked_rules());
 }
 
 // The stupid twin: all pairs of events.

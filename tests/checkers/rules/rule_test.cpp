@@ -47,23 +47,23 @@ TEST(Rule, numbers_that_go_one_way) {
 TEST(Rule, what_others_said_before_and_after) {
   const Rule after = read_rule("committed: after appended by a majority with the same index, term");
   EXPECT_EQ(after.form, Rule::Form::after);
-  EXPECT_EQ(after.speakers, Rule::Speakers::majority);
+  EXPECT_EQ(after.quorum, Rule::Quorum::majority);
   EXPECT_EQ(after.others, Words{"appended"});
   EXPECT_EQ(after.keys, (Words{"index", "term"}));
-  EXPECT_EQ(read_rule("read: after written with the same key").speakers, Rule::Speakers::one);
-  EXPECT_EQ(read_rule("counted: after appended by half of the others").speakers,
-            Rule::Speakers::half_of_others);
+  EXPECT_EQ(read_rule("read: after written with the same key").quorum, Rule::Quorum::one);
+  EXPECT_EQ(read_rule("counted: after appended by half of the others").quorum,
+            Rule::Quorum::half_of_others);
   const Rule all = read_rule("decided: after agreed by all members with the same id");
-  EXPECT_EQ(all.speakers, Rule::Speakers::listed);
+  EXPECT_EQ(all.quorum, Rule::Quorum::listed);
   EXPECT_EQ(all.list, "members");
   EXPECT_EQ(all.keys, Words{"id"});
   const Rule then = read_rule("asked: then answered or refused within 500ms with the same id");
   EXPECT_EQ(then.within, milliseconds(500));
   EXPECT_EQ(then.others, (Words{"answered", "refused"}));
   EXPECT_EQ(read_rule("healed: then elected within 2s").within, seconds(2));
-  EXPECT_FALSE(then.of_healing);
+  EXPECT_FALSE(then.counts_from_healing);
   const Rule healed = read_rule("asked: then answered within 2s of healing with the same id");
-  EXPECT_TRUE(healed.of_healing);
+  EXPECT_TRUE(healed.counts_from_healing);
   EXPECT_EQ(healed.keys, Words{"id"});
 }
 

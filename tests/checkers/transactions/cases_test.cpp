@@ -64,7 +64,7 @@ TEST_P(TransactionCase, is_judged_as_it_says) {
   ASSERT_TRUE(has_transactions(read.history.operations()));
   const Value initial = expected.contains("initial") ? parse_json(expected["initial"]) : Value();
   const TransactionHistory history = transaction_history(read.history.operations(), initial);
-  const IsolationAnswer answer = check_isolation(history, {});
+  const IsolationResult answer = check_isolation(history, {});
   const NotIsolated evidence =
       isolation_evidence(history, answer, IsolationLevel::strict_serializable);
   Names anomalies;
@@ -107,7 +107,7 @@ TEST(TransactionExcerpt, elles_explanation_need_not_show_every_writer) {
   T2 = {:index 7, :type :ok, :process 2, :f :txn, :value [[:r 3 nil] [:w 2 1]]}
 )",
                                            "G2-item.txt");
-  const IsolationAnswer answer = check_isolation(
+  const IsolationResult answer = check_isolation(
       transaction_history(read.history.operations(), {}, true, true, read.is_excerpt), {});
   EXPECT_EQ(answer[IsolationLevel::serializable], Validity::invalid);
   EXPECT_EQ(answer[IsolationLevel::snapshot_isolation], Validity::unknown);

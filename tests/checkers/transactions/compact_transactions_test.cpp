@@ -93,7 +93,7 @@ std::string all_numbers_of(const TransactionHistory& history) {
       std::vector<int>(history.is_committed.begin(), history.is_committed.end()),
       history.complaints.size(), history.open_reads.size(),
       history.start == nullptr ? "none" : history.start->to_string());
-  for (const auto& life : history.lives) {
+  for (const auto& life : history.intervals) {
     text += fmt::format("life {} {} {} {}\n", life.process, life.begin, life.end,
                         to_string(life.outcome));
   }

@@ -74,7 +74,7 @@ std::map<std::string, int> check_evidence(const TransactionShape& shape, int his
     const std::vector<Operation> whole =
         random_transactions(shape, static_cast<std::uint64_t>(seed) + 50'000);
     const TransactionHistory history = transaction_history(whole, Value());
-    const IsolationAnswer answer = check_isolation(history, {});
+    const IsolationResult answer = check_isolation(history, {});
     for (const IsolationLevel level : isolation_levels()) {
       if (answer[level] != Validity::invalid) continue;
       for (const auto& anomaly : isolation_evidence(history, answer, level).anomalies) {
@@ -132,7 +132,7 @@ Operation any_reader(std::uint64_t seed, const std::vector<Operation>& whole, bo
 }
 
 // Whether there are two orders of a list; then those that are named contradict each other.
-bool shows_two_orders(const TransactionHistory& history, const IsolationAnswer& answer,
+bool shows_two_orders(const TransactionHistory& history, const IsolationResult& answer,
                       const std::vector<Operation>& whole) {
   constexpr IsolationLevel level = IsolationLevel::read_committed;
   if (answer[level] != Validity::invalid) return false;
@@ -153,7 +153,7 @@ TEST(EvidenceProperty, no_further_read_mends_a_history) {
     std::vector<Validity> before(isolation_levels().size(), Validity::valid);
     for (int more = 0; more < 3; ++more) {
       const TransactionHistory history = transaction_history(operations, Value());
-      const IsolationAnswer answer = check_isolation(history, {});
+      const IsolationResult answer = check_isolation(history, {});
       two_orders += shows_two_orders(history, answer, operations) ? 1 : 0;
       for (const IsolationLevel level : isolation_levels()) {
         const auto number = static_cast<std::size_t>(level);
@@ -192,7 +192,7 @@ TEST(EvidenceProperty, init_comes_first_as_the_definitions_say) {
     operations.front().input = operations.front().output = Value::map({{"0", 1'000}, {"1", 1'001}});
     // Others may have read what the first one wrote before it was an init.
     const TransactionHistory history = transaction_history(operations, Value());
-    const IsolationAnswer answer = check_isolation(history, {});
+    const IsolationResult answer = check_isolation(history, {});
     for (const IsolationLevel level : isolation_levels()) {
       if (answer[level] == Validity::unknown) continue;
       const bool is_kept = answer[level] == Validity::valid;

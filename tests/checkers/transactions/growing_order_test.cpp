@@ -34,13 +34,13 @@ TEST(GrowingOrder, refuses_exactly_the_edges_that_close_a_cycle) {
   const EventGraph events(nothing, {CycleRule::any, false, false});
   for (unsigned seed = 0; seed < 200; ++seed) {
     std::mt19937 random(seed);
-    GrowingOrder order(events, EventReach::sorted(events));
+    IncrementalTopologicalOrder order(events, EventReach::sorted(events));
     std::vector<AddedEdge> edges;
     std::uint64_t steps = 1'000'000;
     for (int i = 0; i < 60; ++i) {
       if (random() % 8 == 0) {
         edges.resize(random() % (edges.size() + 1));
-        order.take_back_to(edges.size());
+        order.undo_to(edges.size());
       }
       const AddedEdge edge{static_cast<std::uint32_t>(random() % event_count),
                            static_cast<std::uint32_t>(random() % event_count)};
@@ -57,7 +57,7 @@ TEST(GrowingOrder, refuses_exactly_the_edges_that_close_a_cycle) {
       ASSERT_TRUE(leads_to(cycle, edge.to, edge.from)) << "seed " << seed;
     }
     for (const AddedEdge& edge : edges) {
-      ASSERT_LT(order.place_of(edge.from), order.place_of(edge.to)) << "seed " << seed;
+      ASSERT_LT(order.position_of(edge.from), order.position_of(edge.to)) << "seed " << seed;
     }
   }
 }

@@ -39,7 +39,7 @@ struct Tally {
 };
 
 // What is wrong with an answer; empty if nothing is. `holds` is by the number of the level.
-std::string mistakes_in(const IsolationAnswer& answer, const std::vector<bool>& holds) {
+std::string mistakes_in(const IsolationResult& answer, const std::vector<bool>& holds) {
   std::string mistakes;
   for (const IsolationLevel level : isolation_levels()) {
     const bool is_held = holds[static_cast<std::size_t>(level)];
@@ -52,10 +52,10 @@ std::string mistakes_in(const IsolationAnswer& answer, const std::vector<bool>& 
 
 // Asking for one level takes shortcuts, and a small budget ends searches early. Neither may make a
 // verdict wrong, including those on the other levels, which reports list as "still holds".
-std::string mistakes_of_shortcuts(const TransactionHistory& history, const IsolationAnswer& whole,
+std::string mistakes_of_shortcuts(const TransactionHistory& history, const IsolationResult& whole,
                                   const std::vector<bool>& holds, std::uint64_t seed) {
   for (const IsolationLevel asked : isolation_levels()) {
-    const IsolationAnswer answer = check_isolation(history, CheckBudget{}, {}, asked);
+    const IsolationResult answer = check_isolation(history, CheckBudget{}, {}, asked);
     std::string mistakes = mistakes_in(answer, holds);
     if (answer[asked] == Validity::unknown && whole[asked] != Validity::unknown) {
       mistakes += "no verdict; ";
@@ -82,7 +82,7 @@ std::map<IsolationLevel, Tally> compare(const TransactionShape& shape, int histo
   for (std::uint64_t seed = 0; std::cmp_less(seed, histories) && wrong < max_shown; ++seed) {
     const std::vector<Operation> operations = random_transactions(shape, seed);
     const TransactionHistory history = transaction_history(operations, Value());
-    const IsolationAnswer answer = check_isolation(history, CheckBudget{});
+    const IsolationResult answer = check_isolation(history, CheckBudget{});
     std::vector<bool> holds(isolation_levels().size());
     for (const IsolationLevel level : isolation_levels()) {
       holds[static_cast<std::size_t>(level)] = could_be(level, operations);

@@ -299,7 +299,7 @@ TEST(PredicateReads, agree_with_executing_every_order) {
     const Value initial = table.start[0] == 0 ? Value() : Value::map({{"0", table.start[0]}});
     SCOPED_TRACE("seed " + std::to_string(seed) + ", " + table_history_text(operations, initial));
     const TransactionHistory history = transaction_history(operations, initial);
-    const IsolationAnswer all = check_isolation(history, {});
+    const IsolationResult all = check_isolation(history, {});
     const bool is_monotonic = has_table_execution(table, {Reads::monotonic});
     for (const auto& [level, axioms] : levels) {
       const bool holds = has_table_execution(table, axioms);
@@ -307,7 +307,7 @@ TEST(PredicateReads, agree_with_executing_every_order) {
       const bool is_bounded = axioms.reads == Reads::atomic || level == repeatable_read;
       if (is_bounded && !holds && is_monotonic) continue;
       const Validity expected = holds ? Validity::valid : Validity::invalid;
-      const IsolationAnswer asked = check_isolation(history, {}, {}, level);
+      const IsolationResult asked = check_isolation(history, {}, {}, level);
       ASSERT_EQ(to_string(all[level]), to_string(expected)) << to_string(level);
       ASSERT_EQ(to_string(asked[level]), to_string(expected)) << to_string(level) << " alone";
       ASSERT_EQ(isolation_evidence(history, asked, level).anomalies.empty(), holds)

@@ -73,7 +73,7 @@ TEST(SerialSchedule, leaves_open_what_the_budget_does_not_allow_to_say) {
   const std::vector<Operation> operations = transactions_in_rounds(500);
   const TransactionHistory history = transaction_history(operations, {});
   EXPECT_EQ(check_isolation(history, {}, {}, asked)[asked], Validity::valid);
-  const IsolationAnswer answer = check_isolation(history, {.steps = 1000}, {}, asked);
+  const IsolationResult answer = check_isolation(history, {.steps = 1000}, {}, asked);
   EXPECT_EQ(answer[asked], Validity::unknown);
   EXPECT_NE(answer.why_unknown.find("budget"), std::string::npos) << answer.why_unknown;
   EXPECT_NE(answer.why_unknown.find("try fewer clients on one key"), std::string::npos)

@@ -48,8 +48,9 @@ Value::List look_alikes(const Operations& operations, const Value::List& read, c
 void try_all_writers(Operations& operations, const Fold& fold, std::size_t reader,
                      std::size_t access, std::vector<Validity>& best) {
   if (reader == operations.size()) {
-    const IsolationAnswer answer = check_isolation(transaction_history(operations, {}), {});
-    for (std::size_t i = 0; i < best.size(); ++i) best[i] = std::min(best[i], answer.of_level[i]);
+    const IsolationResult answer = check_isolation(transaction_history(operations, {}), {});
+    for (std::size_t i = 0; i < best.size(); ++i)
+      best[i] = std::min(best[i], answer.validity_by_level[i]);
     return;
   }
   Value& answer = operations[reader].output;
@@ -76,7 +77,7 @@ TEST(WriterSearch, agrees_with_trying_every_choice) {
     const Operations repeated = folded(distinct, fold);
     const TransactionHistory history = transaction_history(repeated, {});
     if (history.open_reads.size() > 4) continue;  // too many for the reference
-    const IsolationAnswer answer = check_isolation(history, {});
+    const IsolationResult answer = check_isolation(history, {});
     std::vector<Validity> best(isolation_levels().size(), Validity::invalid);
     try_all_writers(distinct, fold, 0, 0, best);
     for (const IsolationLevel level : isolation_levels()) {
@@ -96,7 +97,7 @@ TEST(WriterSearch, is_unknown_when_the_budget_ends) {
       folded(random_transactions({.transactions = 9, .keys = 1, .are_lists = false}, 1),
              [](const Value& value) { return value.is_nil() ? value : Value(1); });
   const IsolationLevel level = IsolationLevel::read_committed;
-  const IsolationAnswer answer =
+  const IsolationResult answer =
       check_isolation(transaction_history(operations, {}), {.steps = 100}, {}, level);
   EXPECT_EQ(answer[level], Validity::unknown);
   EXPECT_NE(answer.why_unknown.find("written more than once"), std::string::npos);

@@ -42,7 +42,7 @@ TEST(KnownStore, answers_however_the_bytes_are_cut) {
   for (const Conversation& one : conversations) {
     for (int round = 0; round < 30; ++round) {
       StoreData data;
-      const auto talk = store_talk(one.said.front(), data);
+      const auto talk = make_store_connection(one.said.front(), data);
       ASSERT_NE(talk, nullptr);
       std::string answered;
       for (std::size_t at = 0; at < one.said.size();) {
@@ -57,10 +57,10 @@ TEST(KnownStore, answers_however_the_bytes_are_cut) {
 
 TEST(KnownStore, ends_a_connection_that_talks_rubbish) {
   StoreData data;
-  EXPECT_EQ(store_talk('\0', data), nullptr);
+  EXPECT_EQ(make_store_connection('\0', data), nullptr);
   for (const char* said : {"GETTING\r\n\r\n", "*x\r\n", "*1\r\n+2\r\n", "*99999999999999999999\r\n",
                            "{]\n", "PUT / HTTP/1.1\r\nContent-Length: -1\r\n\r\n"}) {
-    EXPECT_THROW(store_talk(said[0], data)->answer(said), std::runtime_error) << said;
+    EXPECT_THROW(make_store_connection(said[0], data)->answer(said), std::runtime_error) << said;
   }
 }
 

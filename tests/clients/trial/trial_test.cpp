@@ -32,7 +32,7 @@ while IFS= read -r line; do
 std::vector<std::string> found_in(const std::string& script, const std::string& workload = "") {
   std::signal(SIGPIPE, SIG_IGN);
   std::vector<std::string> found;
-  Trial trial;
+  ClientTestConfig trial;
   trial.workload = workload;
   trial.withhold_for = std::chrono::milliseconds(100);
   trial.timeout = patient;
@@ -42,11 +42,11 @@ std::vector<std::string> found_in(const std::string& script, const std::string& 
     return command_client(settings,
                           {{"/bin/bash", "-c", script, "client", "{address}", "{port}"}, "", {}});
   };
-  trial.tell = [&](const TrialStep& step) {
-    EXPECT_NE(step.result, TrialStep::Result::left_out) << step.name;
-    if (step.result == TrialStep::Result::failed) found.push_back(step.found);
+  trial.on_step = [&](const ClientTestStep& step) {
+    EXPECT_NE(step.result, ClientTestStep::Result::left_out) << step.name;
+    if (step.result == ClientTestStep::Result::failed) found.push_back(step.found);
   };
-  const bool is_well = try_clients(trial);
+  const bool is_well = run_client_test(trial);
   EXPECT_EQ(is_well, found.empty());
   return found;
 }

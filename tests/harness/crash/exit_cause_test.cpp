@@ -17,7 +17,7 @@ struct ExitedProcess {
   explicit ExitedProcess(const std::string& output, Time at = {}) { print(output, at); }
   void print(const std::string& output, Time at) {
     std::istringstream lines(output);
-    for (std::string line; std::getline(lines, line);) log.take(line, at);
+    for (std::string line; std::getline(lines, line);) log.add_line(line, at);
   }
   ProcessLog::Outcome exit(const std::string& how, FaultExposure faults = {}, Time at = {}) {
     return log.explain_exit(how, at, faults, policy,

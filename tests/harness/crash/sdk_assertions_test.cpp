@@ -18,11 +18,11 @@ std::string sdk_line(const char* type, const char* message, bool must_hit, bool 
 TEST(SdkAssertions, a_false_always_and_a_reached_unreachable_fail) {
   SdkAssertions assertions;
   for (const char* node : {"n1", "n1", "n2"}) {  // a file may be read twice
-    assertions.take(node, sdk_line("always", "sorted", true, true, true), {});
-    assertions.take(node, sdk_line("always", "sorted", true, true, false), {});
+    assertions.scan_line(node, sdk_line("always", "sorted", true, true, true), {});
+    assertions.scan_line(node, sdk_line("always", "sorted", true, true, false), {});
   }
-  assertions.take("n2", std::string(3, '\0') + sdk_line("reachability", "gap", false, true, false),
-                  {});
+  assertions.scan_line(
+      "n2", std::string(3, '\0') + sdk_line("reachability", "gap", false, true, false), {});
   const AssertionsRecord record = assertions.record().value_or(AssertionsRecord());
   ASSERT_EQ(record.failed.distinct.size(), 2U);
   const Crash& first = record.failed.distinct[0];
@@ -35,13 +35,13 @@ TEST(SdkAssertions, a_false_always_and_a_reached_unreachable_fail) {
 
 TEST(SdkAssertions, declarations_never_fail_and_show_what_was_not_covered) {
   SdkAssertions assertions;
-  assertions.take("n1", sdk_line("always", "declared", true, false, false), {});
-  assertions.take("n1", sdk_line("always", "optional", false, false, false), {});
-  assertions.take("n1", sdk_line("reachability", "gap", false, false, false), {});
-  assertions.take("n1", sdk_line("reachability", "compacts", true, false, true), {});
-  assertions.take("n1", sdk_line("sometimes", "snapshot", true, true, false), {});
-  assertions.take("n1", sdk_line("sometimes", "election", true, true, false), {});
-  assertions.take("n2", sdk_line("sometimes", "election", true, true, true), {});
+  assertions.scan_line("n1", sdk_line("always", "declared", true, false, false), {});
+  assertions.scan_line("n1", sdk_line("always", "optional", false, false, false), {});
+  assertions.scan_line("n1", sdk_line("reachability", "gap", false, false, false), {});
+  assertions.scan_line("n1", sdk_line("reachability", "compacts", true, false, true), {});
+  assertions.scan_line("n1", sdk_line("sometimes", "snapshot", true, true, false), {});
+  assertions.scan_line("n1", sdk_line("sometimes", "election", true, true, false), {});
+  assertions.scan_line("n2", sdk_line("sometimes", "election", true, true, true), {});
   const AssertionsRecord record = assertions.record().value_or(AssertionsRecord());
   EXPECT_EQ(record.known, 6);
   EXPECT_TRUE(record.failed.distinct.empty());
@@ -54,7 +54,7 @@ TEST(SdkAssertions, other_lines_are_ignored) {
   for (const char* line :
        {R"({"antithesis_sdk": {"sdk_version": "0.4"}})", R"({"antithesis_assert": 7})",
         R"({"antithesis_assert": {"assert_type": "alw)", ""}) {
-    assertions.take("n1", line, {});
+    assertions.scan_line("n1", line, {});
   }
   EXPECT_FALSE(assertions.record().has_value());
 }

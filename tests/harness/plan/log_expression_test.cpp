@@ -30,32 +30,32 @@ TEST(LogExpression, SearchesWhatATerminalShows) {
   for (const char* line : {"leader at term 7\r", "leader at term 7\r\r", "\uFEFFleader at term 7",
                            "\033[1;32mleader\033[0m at term \033[36m7\033(B\033[m\r",
                            "\033]8;;file:///raft.go\033\\leader\033]8;;\a at term 7\033"}) {
-    EXPECT_EQ(expression.whole_number_in(line), 7) << line;
+    EXPECT_EQ(expression.exact_integer_in(line), 7) << line;
   }
-  EXPECT_EQ(LogExpression(R"(term\D*(\d+))").whole_number_in("term=\033[36m7"), 7);
+  EXPECT_EQ(LogExpression(R"(term\D*(\d+))").exact_integer_in("term=\033[36m7"), 7);
   EXPECT_EQ(LogExpression("voted (?<for>[^ ]+)").fields_in("voted n2\r"),
             Value::map({{"for", "n2"}}));
 }
 
 TEST(LogExpression, ReadsNumbersWithThousandsSeparators) {
   for (const char* pattern : {R"(index (\d+))", R"(index ([\d,]+))"}) {
-    EXPECT_EQ(LogExpression(pattern).whole_number_in("12:00:01,500 index 1,088 of 9"), 1088);
-    EXPECT_EQ(LogExpression(pattern).whole_number_in("index 12,345,678"), 12'345'678);
+    EXPECT_EQ(LogExpression(pattern).exact_integer_in("12:00:01,500 index 1,088 of 9"), 1088);
+    EXPECT_EQ(LogExpression(pattern).exact_integer_in("index 12,345,678"), 12'345'678);
   }
   const LogExpression expression(R"(index (\d+))");
-  EXPECT_EQ(expression.whole_number_in("index 1,08"), 1);
-  EXPECT_EQ(expression.whole_number_in("index 1,0888"), 1);
-  EXPECT_EQ(expression.whole_number_in("index 1088,123"), 1088);
+  EXPECT_EQ(expression.exact_integer_in("index 1,08"), 1);
+  EXPECT_EQ(expression.exact_integer_in("index 1,0888"), 1);
+  EXPECT_EQ(expression.exact_integer_in("index 1088,123"), 1088);
 }
 
 TEST(LogExpression, MaySpellOutControlCharacters) {
-  EXPECT_EQ(LogExpression(R"(term \x1b\[36m(\d+)\r$)").whole_number_in("term \033[36m7\r"), 7);
+  EXPECT_EQ(LogExpression(R"(term \x1b\[36m(\d+)\r$)").exact_integer_in("term \033[36m7\r"), 7);
 }
 
 TEST(LogExpression, SearchesLinesOfAnyLength) {
   const std::string line = std::string(1'000'000, '.') + "term 7";
-  EXPECT_EQ(LogExpression(R"(.*term (\d+))").whole_number_in(line), 7);
-  EXPECT_EQ(LogExpression(R"(term (?!0)(\d+))").whole_number_in(line), 7);
+  EXPECT_EQ(LogExpression(R"(.*term (\d+))").exact_integer_in(line), 7);
+  EXPECT_EQ(LogExpression(R"(term (?!0)(\d+))").exact_integer_in(line), 7);
 }
 
 TEST(LogExpression, DoesNotBacktrack) {

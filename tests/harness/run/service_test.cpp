@@ -50,8 +50,8 @@ TEST(Service, TellsWhatSucceededSinceTheFirstFaultAndUnderFaults) {
       {operation_at("write", 900), operation_at("write", 1'500), operation_at("write", 2'100),
        operation_at("write", 3'500), operation_at("read", 600)},
       {fault_from(1'400, 1'600), fault_from(1'000, 1'450), fault_from(3'000, std::nullopt)});
-  EXPECT_EQ(service.kinds.at("write"), (KindService{true, 4, 3, 2}));
-  EXPECT_EQ(service.kinds.at("read"), (KindService{false, 1, 0, 0}));
+  EXPECT_EQ(service.kinds.at("write"), (OperationCounts{true, 4, 3, 2}));
+  EXPECT_EQ(service.kinds.at("read"), (OperationCounts{false, 1, 0, 0}));
 }
 
 TEST(Service, ARefusalIsASignOfLifeAndNoAnswer) {
@@ -62,8 +62,8 @@ TEST(Service, ARefusalIsASignOfLifeAndNoAnswer) {
       operation_at("write", 600, Outcome::fail, "temporarily-unavailable: no leader", "n2"),
       operation_at("cas", 600, Outcome::fail, "precondition-failed: it is 3", "n3")};
   const ServiceRecord service = measured(operations);
-  EXPECT_EQ(service.nodes.at("n1"), (NodeService{3, 0}));
-  EXPECT_EQ(service.nodes.at("n2"), (NodeService{1, 1}));
+  EXPECT_EQ(service.nodes.at("n1"), (NodeResponseCounts{3, 0}));
+  EXPECT_EQ(service.nodes.at("n2"), (NodeResponseCounts{1, 1}));
   EXPECT_EQ(std::count_if(operations.begin(), operations.end(), is_answered), 1);
   EXPECT_EQ(to_value(service).find("nodes")->find("n2")->integer_or("answered", 0), 1);
 }

@@ -32,7 +32,7 @@ proxyjump none
 )";
 
 TEST(ssh_config, fills_in_what_the_hosts_file_leaves_open) {
-  const SshHost host = with_answer(host_called("lab1"), answer);
+  const SshHost host = apply_ssh_config_output(host_called("lab1"), answer);
   EXPECT_EQ(host.real_name(), "10.0.0.1");
   EXPECT_EQ(host.user, "student");
   EXPECT_EQ(host.port, 2200);
@@ -48,7 +48,8 @@ TEST(ssh_config, never_goes_before_the_hosts_file) {
       "[[hosts]]\naddress = \"lab1\"\nssh_config = true\nuser = \"root\"\nport = 22\n"
       "known_hosts = \"/k\"\nhost_keys = \"strict\"\njump = \"gate\"\n",
       "/hosts.toml");
-  const SshHost host = with_answer(said.at(0), std::string(answer) + "proxyjump other\n");
+  const SshHost host =
+      apply_ssh_config_output(said.at(0), std::string(answer) + "proxyjump other\n");
   EXPECT_EQ(host.user, "root");
   EXPECT_EQ(host.port, 22) << "also where it is the usual one";
   EXPECT_EQ(host.known_hosts, "/k");
@@ -58,7 +59,7 @@ TEST(ssh_config, never_goes_before_the_hosts_file) {
 
 TEST(ssh_config, jumps_ask_nobody_and_outlive_a_ctrl_c) {
   const auto proxy = [](const std::string& line) {
-    return proxy_command(with_answer(host_called("a"), line + "\n"));
+    return proxy_command(apply_ssh_config_output(host_called("a"), line + "\n"));
   };
   EXPECT_EQ(proxy("proxyjump gate"), "setsid ssh -o BatchMode=yes -W %h:%p 'gate'");
   EXPECT_EQ(proxy("proxyjump a,me@gate:2200"),

@@ -8,9 +8,9 @@ namespace faultrig::accrual {
 namespace {
 
 // Mean 100, deviation 20: the expected gap has left the window.
-Arrivals uneven_gaps() {
-  Arrivals arrivals(5'000);
-  for (const std::int64_t gap : {80, 120, 80, 120}) arrivals.learn(gap, 4);
+ArrivalWindow uneven_gaps() {
+  ArrivalWindow arrivals(5'000);
+  for (const std::int64_t gap : {80, 120, 80, 120}) arrivals.add_sample(gap, 4);
   return arrivals;
 }
 

@@ -16,12 +16,12 @@ TEST(BankDecisions, AnAbortMayBeForgottenAndARefusalMayNot) {
   const TxId told{2, 1}, refused{2, 2};
   for (const Deed::Kind kind :
        {Deed::Kind::presumed_abort, Deed::Kind::aborted, Deed::Kind::voted_yes}) {
-    invariants.on_deed(node, {kind, told});
+    invariants.on_event(node, {kind, told});
   }
   EXPECT_TRUE(invariants.violations().empty());
 
-  invariants.on_deed(node, {Deed::Kind::refused, refused});
-  invariants.on_deed(node, {Deed::Kind::voted_yes, refused});
+  invariants.on_event(node, {Deed::Kind::refused, refused});
+  invariants.on_event(node, {Deed::Kind::voted_yes, refused});
   ASSERT_EQ(invariants.violations().size(), 1u);
   EXPECT_EQ(invariants.violations().front().property, "one-outcome");
 }

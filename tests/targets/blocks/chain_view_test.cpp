@@ -30,10 +30,10 @@ TEST(ChainView, follows_the_longest_chain_that_keeps_what_was_voted_for) {
 
   for (const Block& block : other) view.add(block);
   EXPECT_EQ(view.head(), other.back().id()) << "nobody has voted yet";
-  view.count(0, *vote);
-  view.count(0, *vote);
+  view.add_vote(0, *vote);
+  view.add_vote(0, *vote);
   EXPECT_EQ(view.head(), other.back().id()) << "one node is no majority";
-  view.count(1, *vote);
+  view.add_vote(1, *vote);
   EXPECT_EQ(view.head(), mine.back().id());
   EXPECT_EQ(view.final_checkpoint().height, 0);
 }
@@ -42,12 +42,13 @@ TEST(ChainView, a_checkpoint_is_final_when_the_next_one_is_voted_for) {
   ChainView view(2);
   const std::vector<Block> chain = chain_on(nullptr, 0, 6);
   const Checkpoint first{3, chain[2].id()}, second{6, chain[5].id()};
-  view.count(0, {first, second});
-  view.count(1, {first, second});
+  view.add_vote(0, {first, second});
+  view.add_vote(1, {first, second});
   EXPECT_EQ(view.final_checkpoint(), first);
-  EXPECT_EQ(view.missing_behind(first.block), first.block) << "votes may come before blocks";
+  EXPECT_EQ(view.first_missing_ancestor(first.block), first.block)
+      << "votes may come before blocks";
   for (const Block& block : chain) view.add(block);
-  EXPECT_FALSE(view.missing_behind(second.block));
+  EXPECT_FALSE(view.first_missing_ancestor(second.block));
   EXPECT_EQ(view.head(), second.block);
 }
 

@@ -25,7 +25,7 @@ TEST(ChordRing, knows_what_lies_between_as_a_walk_does) {
     };
     const Position it = random.below(2) == 0 ? near(from) : near(0);
     const Position to = random.below(2) == 0 ? near(it) : near(from);
-    EXPECT_EQ(is_between(from, it, to), comes_first(from, it, to))
+    EXPECT_EQ(in_ring_interval(from, it, to), comes_first(from, it, to))
         << from << ' ' << it << ' ' << to;
   }
 }

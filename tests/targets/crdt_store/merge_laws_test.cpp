@@ -27,11 +27,12 @@ Objects change(Place place, const Objects& mine, std::int64_t number, Random& ra
       delta.deleted.insert(key);
       break;
     case 3:
-      delta.bags[key].present.emplace(Tag(place, number), small(random));
+      delta.or_sets[key].present.emplace(Tag(place, number), small(random));
       break;
     case 4:
-      if (const auto bag = mine.bags.find(key); bag != mine.bags.end()) {
-        for (const auto& [tag, element] : bag->second.present) delta.bags[key].removed.insert(tag);
+      if (const auto bag = mine.or_sets.find(key); bag != mine.or_sets.end()) {
+        for (const auto& [tag, element] : bag->second.present)
+          delta.or_sets[key].removed.insert(tag);
       }
       break;
     default: {
@@ -75,9 +76,9 @@ TEST(MergeLaws, hold_for_all_states_that_replicas_can_reach) {
                 digest(merged(a, merged(b, c, rules), rules)))
           << seed;
       ASSERT_EQ(digest(merged(a, a, rules)), digest(a)) << seed;
-      ASSERT_EQ(digest(merged(a, news_in(b, a, rules), rules)), digest(merged(a, b, rules)))
+      ASSERT_EQ(digest(merged(a, missing_delta(b, a, rules), rules)), digest(merged(a, b, rules)))
           << seed;
-      ASSERT_TRUE(news_in(a, merged(a, b, rules), rules).is_empty()) << seed;
+      ASSERT_TRUE(missing_delta(a, merged(a, b, rules), rules).is_empty()) << seed;
     }
   }
 }

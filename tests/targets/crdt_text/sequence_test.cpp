@@ -12,19 +12,19 @@ namespace {
 
 // Each word is a child of the one that it was put behind; children are read newest first.
 struct WordTree {
-  std::map<WordName, std::map<WordName, std::string, std::greater<>>> children;
-  std::set<WordName> erased;
+  std::map<WordId, std::map<WordId, std::string, std::greater<>>> children;
+  std::set<WordId> erased;
 
   void apply(const Edit& edit) {
     if (edit.words.empty()) erased.insert(edit.at);
-    WordName left = edit.at, name{edit.stamp, edit.author};
+    WordId left = edit.at, name{edit.stamp, edit.author};
     for (const std::string& word : edit.words) {
       children[left][name] = word;
       left = name;
       ++name.first;
     }
   }
-  void read(const WordName& parent, std::vector<std::string>& text) {
+  void read(const WordId& parent, std::vector<std::string>& text) {
     for (const auto& [name, word] : children[parent]) {
       if (!erased.contains(name)) text.push_back(word);
       read(name, text);
@@ -58,7 +58,7 @@ TEST(TextSequence, reads_as_the_tree_of_its_words_in_whatever_order_edits_come) 
       if (!edits.empty() && random.below(3) > 0) {
         author.apply(edits, random.below(edits.size()));
       } else {
-        const WordName at = author.sequence.name_at(random.between(0, 4));
+        const WordId at = author.sequence.id_at(random.between(0, 4));
         Edit edit{number, 1, at, 0, author.clock + 1, {}};
         for (std::int64_t word = random.between(at == beginning ? 1 : 0, 3); word > 0; --word) {
           edit.words.push_back(std::to_string(10 * edits.size()) + "." + std::to_string(word));

@@ -66,7 +66,7 @@ TEST(DurableLog, without_syncs_hopes_for_the_best) {
   Effects effects;
   log.write_out(effects);
   EXPECT_FALSE(only_write(effects).sync);
-  EXPECT_EQ(log.hoped_for().size(), 1u);
+  EXPECT_EQ(log.take_unsynced().size(), 1u);
 }
 
 }  // namespace

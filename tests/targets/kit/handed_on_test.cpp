@@ -20,8 +20,8 @@ TEST(WaitingClients, are_found_once_by_their_numbers) {
   EXPECT_NE(one, other);
   EXPECT_EQ(clients.take(other)->src, "c2");
   EXPECT_FALSE(clients.take(other)) << "the network repeats an answer";
-  EXPECT_TRUE(clients.take_late(milliseconds(5)).empty());
-  ASSERT_EQ(clients.take_late(milliseconds(6)).size(), 1u);
+  EXPECT_TRUE(clients.take_expired(milliseconds(5)).empty());
+  ASSERT_EQ(clients.take_expired(milliseconds(6)).size(), 1u);
   EXPECT_FALSE(clients.has(one));
 }
 

@@ -22,7 +22,7 @@ TEST(TrueTime, has_the_time_of_the_master_in_its_interval) {
     for (int question = 0; question < 5; ++question) {
       const std::int64_t asked = moment, looked = asked + random.between(0, 50);
       moment = looked + random.between(0, 50);
-      time.learn(own(asked), own(moment), its(looked));
+      time.synchronize(own(asked), own(moment), its(looked));
       moment += random.between(0, 500);
       const TimeInterval interval = time.now(own(moment));
       EXPECT_LE(interval.earliest, its(moment));

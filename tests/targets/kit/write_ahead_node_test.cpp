@@ -20,7 +20,7 @@ class Tally final : public WriteAheadNode<Tally, std::variant<Raised>, std::vari
   void on_start(const Start& start) { replay(start); }
   void on_timer(TimerId) {}
   void on_request(const Message& request) {
-    if (request.body.string_or("type", "") == "raise") keep(Raised{count_ + 1});
+    if (request.body.string_or("type", "") == "raise") log_and_apply(Raised{count_ + 1});
     reply(request, {{"type", "count"}, {"count", count_}});
   }
   void apply(const Raised& raised) {

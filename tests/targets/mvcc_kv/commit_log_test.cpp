@@ -40,7 +40,7 @@ Value all_of(const CommitLog& log) {
 Value read_slowly(const CommitLog& log, const Value& key, Timestamp at) {
   Value held;
   for (const Write& write : log.writes()) {
-    if (write.key == key && write.at <= at) held = after(held, write);
+    if (write.key == key && write.at <= at) held = value_after_write(held, write);
   }
   return held;
 }
@@ -56,7 +56,7 @@ TEST(CommitLog, ReadsWhatAKeyHeldAtAnyMoment) {
         for (const Write& write : log.writes()) {
           if (write.key == Value(key) && write.at < at) last = write.at;
         }
-        ASSERT_EQ(log.changed(key, at), last);
+        ASSERT_EQ(log.last_write_before(key, at), last);
       }
     }
     for (const Write& write : log.writes()) {
@@ -82,13 +82,13 @@ TEST(CommitLog, AnyTornFileGivesWholeCommits) {
   Timestamp before = 0;
   for (std::size_t length = 0; length <= whole.size(); ++length) {
     const Recovered found = recover(std::string_view(whole).substr(0, length));
-    EXPECT_EQ(found.log.last(), found.log.whole());
-    EXPECT_GE(found.log.whole(), before);
-    before = found.log.whole();
+    EXPECT_EQ(found.log.last(), found.log.last_complete());
+    EXPECT_GE(found.log.last_complete(), before);
+    before = found.log.last_complete();
     for (std::size_t place = 0; place < found.log.size(); ++place) {
       ASSERT_EQ(field_value(found.log.writes()[place]), field_value(log.writes()[place]));
     }
-    for (const Write& write : found.half) EXPECT_EQ(write.at, before + 1);
+    for (const Write& write : found.partial_commit) EXPECT_EQ(write.at, before + 1);
   }
   EXPECT_EQ(before, 6);
   EXPECT_EQ(all_of(recover(whole).log), all_of(log));
@@ -139,7 +139,7 @@ TEST(MvccMessages, TheFormOfBodiesStays) {
 // Without a field, or with another value in it, a message is none.
 TEST(MvccMessages, WhatIsNotRightInEveryFieldIsNone) {
   const Value body =
-      body_of(PeerMessage(Feed{.at = 3, .place = 4, .writes = {{3, true, true, "x", 1}}}));
+      body_of(PeerMessage(LogBatch{.at = 3, .log_index = 4, .writes = {{3, true, true, "x", 1}}}));
   ASSERT_TRUE(BodyReader<PeerMessage>::read(body));
   for (const char* field : {"type", "tx", "life", "keys", "writes", "at", "place"}) {
     for (const Value& wrong : {Value(), Value(-1), Value(true), Value::map({}),

@@ -44,16 +44,16 @@ class Alone {
 TEST(MvccNode, OnlyTheLifeThatHasTheWritesDecides) {
   Alone node("n2");
   const std::string tx = node.ask({"append:x:1"}).at(0).body.string_or("tx", "");
-  const std::vector<Message> sent = node.tell("n1", Begun{.tx = tx, .life = 5});
+  const std::vector<Message> sent = node.tell("n1", Begun{.tx = tx, .incarnation = 5});
   ASSERT_EQ(sent.size(), 1u);
   EXPECT_EQ(sent[0].type(), "commit");
   EXPECT_EQ(sent[0].body.integer_or("life", 0), 5);
-  EXPECT_TRUE(node.tell("n1", Begun{.tx = tx, .life = 6}).empty());
-  EXPECT_TRUE(node.tell("n1", Refused{.tx = tx, .life = 6}).empty());
-  const std::vector<Message> answer = node.tell("n1", Committed{.tx = tx, .life = 5});
+  EXPECT_TRUE(node.tell("n1", Begun{.tx = tx, .incarnation = 6}).empty());
+  EXPECT_TRUE(node.tell("n1", Refused{.tx = tx, .incarnation = 6}).empty());
+  const std::vector<Message> answer = node.tell("n1", Committed{.tx = tx, .incarnation = 5});
   ASSERT_EQ(answer.size(), 1u);
   EXPECT_EQ(answer[0].type(), "txn_ok");
-  EXPECT_TRUE(node.tell("n1", Refused{.tx = tx, .life = 5}).empty());
+  EXPECT_TRUE(node.tell("n1", Refused{.tx = tx, .incarnation = 5}).empty());
 }
 
 TEST(MvccNode, TheFirstNodeSaysNothingOfItsEarlierLives) {
@@ -62,7 +62,8 @@ TEST(MvccNode, TheFirstNodeSaysNothingOfItsEarlierLives) {
   ASSERT_EQ(begun.size(), 1u);
   const std::int64_t life = begun[0].body.integer_or("life", 0);
   const std::vector<Write> writes = {{0, true, true, "x", 1}};
-  EXPECT_TRUE(first.tell("n2", Commit{.tx = "t", .life = life + 1, .writes = writes}).empty());
+  EXPECT_TRUE(
+      first.tell("n2", Commit{.tx = "t", .incarnation = life + 1, .writes = writes}).empty());
   EXPECT_TRUE(first.tell("n2", Begin{.tx = "u", .keys = {"x"}}).at(0).type() == "refused")
       << "the lock is still held";
 }
@@ -72,7 +73,7 @@ TEST(MvccNode, NonsenseFromPeersIsIgnored) {
     Alone node(name);
     const char* other = name == std::string("n1") ? "n2" : "n1";
     const auto tell_all = [&]<typename... Messages>(std::type_identity<std::variant<Messages...>>) {
-      (node.tell(other, Messages{.place = 1u << 20}), ...);
+      (node.tell(other, Messages{.log_index = 1u << 20}), ...);
       (node.tell(other, Messages{.tx = "?", .writes = {{}, {}}}), ...);
     };
     tell_all(std::type_identity<PeerMessage>{});

@@ -96,11 +96,11 @@ TEST(PbNode, FeedsABackupOnceForEachThatItHas) {
     return appends_in(effects);
   };
   appends_in(effects);
-  EXPECT_EQ(hears("n1", Viewed{{2, 1, 2}, life}), 1);
-  EXPECT_EQ(hears("n3", Have{2, 256}), 1);
-  EXPECT_EQ(hears("n3", Have{2, 256}), 0) << "a copy";
-  EXPECT_EQ(hears("n3", Have{2, 512}), 1);
-  EXPECT_EQ(hears("n3", Have{2, 256}), 0) << "an old one";
+  EXPECT_EQ(hears("n1", PingReply{{2, 1, 2}, life}), 1);
+  EXPECT_EQ(hears("n3", AppendAck{2, 256}), 1);
+  EXPECT_EQ(hears("n3", AppendAck{2, 256}), 0) << "a copy";
+  EXPECT_EQ(hears("n3", AppendAck{2, 512}), 1);
+  EXPECT_EQ(hears("n3", AppendAck{2, 256}), 0) << "an old one";
   primary.step(NodeTime(2), TimerFired{tick_timer}, effects);
   EXPECT_EQ(appends_in(effects), 1) << "what was lost is sent again in time";
 }

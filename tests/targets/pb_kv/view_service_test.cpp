@@ -25,7 +25,7 @@ class Servers {
         const bool says_so = is_complete && service.view().primary == server;
         service.ping(server, lives_[server] + 1, says_so ? service.view().number : 0, now_);
       }
-      service.look(now_);
+      service.tick(now_);
     }
   }
   void restart(char server) { ++lives_[place_of(server)]; }
