@@ -159,6 +159,26 @@ bool was_still_draining(const RunRecord& record, std::span<const Operation> oper
          });
 }
 
+// A queue that keeps failing with items inside may be damaged, so a search must not pass over it.
+void suspect_undrained_queue(JudgedRun& run) {
+  const RunRecord& record = run.record;
+  if (record.simulation || !record.recovered || !record.interrupted.empty()) return;
+  const auto verdict = std::ranges::find(run.judgement.verdicts, "total-queue", &Verdict::checker);
+  if (verdict == run.judgement.verdicts.end() || verdict->validity != Validity::unknown) return;
+  std::size_t failed = 0, succeeded = 0;
+  std::string last_error;
+  for (const Operation& one : run.history.operations()) {
+    if (one.f != "dequeue" || one.invoke_time < *record.recovered) continue;
+    ++(one.outcome == Outcome::ok ? succeeded : failed);
+    last_error = one.error.value_or(last_error);
+  }
+  if (failed <= succeeded) return;
+  verdict->why = {UnknownCause::undecided, possible_anomaly};
+  verdict->reasons.push_back(
+      fmt::format("{} of {} dequeues after healing failed, the last with: {}", failed,
+                  failed + succeeded, printable(last_error)));
+}
+
 }  // namespace
 
 JudgedRun judge_run(RunRecord record, History history, const Workload& workload) {
@@ -168,6 +188,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   run.judgement = judge(run.history, workload.checkers, budget_of(run.record.plan), &run.record);
   run.service = check_evidence(run.history, *workload.codec, run.record, run.judgement);
   doubt_losses_before_final_reads(run.record, run.history, run.judgement);
+  suspect_undrained_queue(run);
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
   doubt_misread_redirects(run.record, run.judgement);

@@ -118,7 +118,7 @@ void doubt_unclear_effects(std::span<const Operation> operations, const RunRecor
       continue;
     }
     return add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
-                     fmt::format("request {} never took effect, but its retry was declined as a "
+                     fmt::format("the last read lacks request {}, but its retry was declined as a "
                                  "duplicate ({}); if that status confirms a request, list it in "
                                  "`client.done`",
                                  element.to_string(), printable(last.error.value_or(""))));

@@ -15,7 +15,8 @@ namespace {
 bool is_indefinite_timeout(const std::string& text) {
   const std::string lower = strings::lower_case(text);
   return strings::contains_any(lower, {"timed out", "timeout", "timedout", "deadline exceeded"}) &&
-         !strings::contains_any(lower, {"lock", "statement timeout", "connect ", "connecting"});
+         !strings::contains_any(lower, {"lock", "statement timeout", "connect ",
+                                        "connect:", "connecttimeout", "connecting"});
 }
 
 class WithUnknownTimeouts final : public ForwardingCodec {

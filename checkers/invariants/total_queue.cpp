@@ -289,7 +289,9 @@ class OneQueue {
             std::move(words),
             std::vector<Operation>{enqueue, shown(*empty_, numbers_.number_of(enqueue.input))});
       };
-      findings_.add("lost", key_, tell, {"were acknowledged by", &enqueue});
+      // The summary's range of times must cover every value that may be among the lost ones.
+      const Operation* const marked = i + 1 == lost && i > 0 ? missing_.back() : &enqueue;
+      findings_.add("lost", key_, tell, {"were acknowledged by", marked});
     }
   }
 

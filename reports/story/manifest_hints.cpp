@@ -61,6 +61,26 @@ bool are_nodes_separate(std::span<const Operation> operations) {
   return reads >= min_reads && readers.size() > 1;
 }
 
+// Returns the nodes whose many reads were all empty, although other nodes returned data.
+std::vector<std::string> nodes_that_stay_empty(std::span<const Operation> operations) {
+  std::map<std::string, int> empty_reads;
+  std::set<std::string> with_data;
+  for (const Operation& read : operations) {
+    if (read.f != "read" || read.outcome != Outcome::ok) continue;
+    const Value& value = read.output;
+    if (!value.is_nil() && value != Value(0) && value != Value::list({})) {
+      with_data.insert(read.node);
+    } else if (!with_data.empty()) {
+      ++empty_reads[read.node];
+    }
+  }
+  std::vector<std::string> nodes;
+  for (const auto& [node, count] : empty_reads) {
+    if (count >= min_reads && !with_data.contains(node)) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 // Whether each of several nodes counted what was added through it, and nothing else.
 bool are_counters_separate(std::span<const Operation> operations) {
   std::map<std::string, std::int64_t> sent, last_count;
@@ -232,6 +252,13 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
     return fmt::format(
         "Every update on {} failed even without faults. Unless only a leader accepts them, check "
         "the addresses and ports by which the nodes find each other.",
+        listed(nodes));
+  }
+  if (const std::vector<std::string> nodes = nodes_that_stay_empty(report.operations);
+      is_about_reads && !nodes.empty()) {
+    return fmt::format(
+        "No read from {} ever returned any data. Replication may never have started; check its "
+        "addresses and credentials, and the nodes' logs.",
         listed(nodes));
   }
   if (verdict.checker == "linearizable" && accepts_every_cas(report.operations)) {

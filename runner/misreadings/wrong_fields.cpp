@@ -21,6 +21,10 @@ bool is_name_of_id(const std::string& path) {
   return name == "id" || name == "uuid" || strings::contains_any(name, {"token", "fenc"});
 }
 
+bool is_name_of_time(const std::string& path) {
+  return strings::contains_any(strings::lower_case(path), {"created", "time", "date", "_at"});
+}
+
 // The operations as they would be if `client.answer` named this field. Empty unless that changes
 // many of them, since a bug may spare a field that otherwise equals the value.
 std::vector<Operation> reading_field(const std::string& path,
@@ -120,8 +124,9 @@ std::string explain_by_other_field(const InvalidRun& run) {
     }
     for (const auto& [path, value] : example.fields) {
       // Nothing shows which field is an ID, and any row has a unique one.
-      const bool may_be_id =
-          repeats > 2 * results.size() && is_name_of_id(path) && !is_name_of_id(answer);
+      const bool may_be_id = repeats > 2 * results.size() &&
+                             (is_name_of_id(path) || is_name_of_time(answer)) &&
+                             !is_name_of_id(answer);
       if (path == answer || (returns_id && !may_be_id)) continue;
       const std::vector<Operation> operations = reading_field(path, responses, run);
       if (operations.empty() || tried++ >= max_readings) continue;

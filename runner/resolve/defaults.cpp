@@ -240,23 +240,32 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   const bool may_lag = is_queue || plan.workload == "set" || plan.workload == "counter" ||
                        (plan.workload == "bank" && options.boolean("check_transfers", false));
   if (!may_lag || is_stated) return;
-  // A web server may have a cache or a worker of its own.
   const bool is_immediate =
       plan.promise == "linearizable" ||
       options.text("consistency", options.text("promise", "")) == "linearizable";
-  const bool is_web_service = plan.has_own_manifest() && uses_http(manifest, plan) &&
-                              !is_immediate && (plan.nodes == 1 || plan.workload != "bank") &&
-                              plan.workload_script.empty() && manifest.convergence.unit.empty() &&
-                              manifest.convergence.fixed.count() == 0;
-  if (!is_application(manifest) && !is_web_service) return;
-  // A --settle below its default shortens the wait, and no other does. The final reads of the other
-  // workloads wait until nothing has changed for 10 s anyway.
+  const bool is_users_system = plan.has_own_manifest() && has_user_setup(plan, manifest) &&
+                               !traits_of(plan.backend).is_simulated && !is_immediate &&
+                               plan.workload_script.empty();
+  // Any queue may delay its items. What lies behind HTTP or a client program may have a cache or a
+  // worker of its own.
+  const bool has_program = manifest.client.has("command") || plan.client_options.has("command");
+  const bool may_defer = is_users_system && plan.convergence.count() == 0 &&
+                         (is_queue || has_program || uses_http(manifest, plan)) &&
+                         (plan.nodes == 1 || plan.workload != "bank");
+  // The final reads of the other workloads wait until nothing has changed for 10 s anyway.
   constexpr Duration default_wait = std::chrono::seconds(10), max_wait = std::chrono::minutes(10);
-  const bool is_shortened = plan.is_given(&RunPlan::settle) && plan.settle < RunPlan().settle;
-  if (is_shortened && !is_queue && plan.settle <= default_wait) return;
-  const Duration within =
-      is_shortened ? plan.settle : std::clamp<Duration>(plan.settle, max_redelivery_time, max_wait);
-  options.set("within_ms", within / std::chrono::milliseconds(1));
+  Duration within{};
+  if (is_application(manifest) || may_defer) {
+    // A --settle below its default shortens the wait, and no other does.
+    const bool is_shortened = plan.is_given(&RunPlan::settle) && plan.settle < RunPlan().settle;
+    within = is_shortened ? plan.settle : std::max<Duration>(plan.settle, max_redelivery_time);
+  }
+  // A set waits for convergence by itself.
+  if (is_users_system && plan.workload != "set") {
+    within = std::max<Duration>(within, plan.convergence);
+  }
+  if (within <= (is_queue ? Duration{} : default_wait)) return;
+  options.set("within_ms", std::min(within, max_wait) / std::chrono::milliseconds(1));
 }
 
 // Whether the request or its headers have the placeholder. True if there is no such request.
@@ -372,7 +381,6 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   if (has_default_faults) leave_out_idle(plan);
   promise_consistency(plan, manifest);
   decide_on_transfers(manifest, plan);
-  allow_for_background_work(manifest, plan);
   const bool is_given = plan.convergence.count() > 0;
   // What a search has found says `progress_ms = 0`, and repeats only so. A live plan says it too.
   const bool settles_progress =
@@ -382,6 +390,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   if (!is_given && plan.convergence.count() > 0) {
     plan.convergence += delay_of(manifest.convergence, plan) + convergence_delay(plan, manifest);
   }
+  allow_for_background_work(manifest, plan);
 }
 
 }  // namespace faultrig

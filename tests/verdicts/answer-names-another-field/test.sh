@@ -15,3 +15,5 @@ run 2 queue flags --set 'client.enqueue=POST /enque/{value}' --set workload.with
 expect_output 'Every .enqueue. got a web page'
 expect_exit 1 faultrig try ./target.toml -w unique_ids --set 'client.generate=POST /dequeue'
 expect_output 'the same ID'
+run 2 unique_ids plain --set 'client.generate=POST /invoices' --set client.answer=created
+expect_output 'no anomaly if .number. holds the result'

@@ -7,3 +7,5 @@ expect_output 'client program reported the timeout of [0-9]+ updates as a defini
 rm key-*
 expect_exit 1 "${run[@]}" --set 'target.text=no leader'
 expect_output 'reported as failed took effect'
+rm key-*
+expect_exit 1 "${run[@]}" --set 'target.text=connect: timed out'

@@ -71,6 +71,8 @@ def act(method, action, numbers):
         if numbers and "no-accounts" in modes:
             return 404, {"error": "no such account"}
         return transfer(*numbers) if numbers else (200, accounts)
+    if action == "invoices":
+        return 200, {"number": next(ids), "created": int(time.time())}
     if action == "likes":
         likes.extend([1 if "ignores-amount" in modes else number for number in numbers])
         total = {"value": 500 + sum(likes), "version": len(likes)}

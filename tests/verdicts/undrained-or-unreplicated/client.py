@@ -1,0 +1,1 @@
+../slow/delays-behind-a-program/client.py
