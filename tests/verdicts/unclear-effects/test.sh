@@ -5,6 +5,6 @@ run() { expect_exit "$1" faultrig run ./target.toml --faults none --duration 2s 
 rows=(--set 'client.read=GET /rows')
 run 0 exactly_once plain "${rows[@]}"
 run 2 exactly_once claims-early "${rows[@]}"
-expect_output 'Request 10 never took effect'
+expect_output 'last read lacks request 10'
 run 2 exactly_once slugs "${rows[@]}"
 expect_output 'only for requests that were repeated'
