@@ -30,7 +30,7 @@ constexpr Exception exceptions[] = {
     {"is_transparent", "hash tables of the standard library ask for it"},
     // Tests look into these through them.
     {"buffered", "tests look inside"},
-    {"last_words", "tests look inside"},
+    {"stderr_tail", "tests look inside"},
     {"pid", "tests look inside"},
     {"sees_all", "tests look inside"},
     {"unsynced", "tests look inside"},
