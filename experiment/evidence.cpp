@@ -11,6 +11,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/shown.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/skipped_elements.hpp"
 #include "experiment/stopped_service.hpp"
 #include "experiment/suspicion.hpp"
@@ -309,7 +310,11 @@ void doubt_unreadable_nodes(std::span<const Operation> operations, const RunReco
     }
   }
   for (const auto& [node, reads] : failed) {
-    if (reads.size() < min_reads || !read_before.contains(node) || read_after.empty() ||
+    const bool serves_no_reads =
+        !read_before.contains(node) &&
+        strings::contains_any(strings::lower_case(reads.back()->error.value_or("")),
+                              {"leader", "primary", "master", "standby", "backup", "follower"});
+    if (reads.size() < min_reads || serves_no_reads || read_after.empty() ||
         read_after.contains(node)) {
       continue;
     }

@@ -60,6 +60,10 @@ GeneratorPtr final_reads_on_every_node(const std::shared_ptr<const UsedKeys>& us
   };
   last.quiet = std::max(quiet, Duration(settings.convergence));
   last.patience = settings.settle;
+  last.is_stale = [used](const Value& key, const Value& value) {
+    const auto expected = used->expected.find(key);
+    return expected != used->expected.end() && expected->second != value;
+  };
   return phases({final_operations(std::move(first)), final_operations(std::move(last))});
 }
 

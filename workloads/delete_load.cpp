@@ -42,6 +42,12 @@ class DeleteLoad {
   void see(const GeneratorEvent& happened) {
     const Event& event = happened.event;
     if (event.type == EventType::invoke) ledger_->begun = next_key_;
+    if (event.f != "read" && event.key) {
+      ledger_->expected.erase(*event.key);
+      if (event.type == EventType::ok) {
+        ledger_->expected[*event.key] = event.f == "write" ? event.value : Value();
+      }
+    }
     const auto place = static_cast<std::size_t>(happened.worker);
     if (event.type != EventType::ok || event.f == "read" || place >= own_.size()) return;
     const auto own = std::ranges::find_if(

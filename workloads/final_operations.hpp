@@ -34,6 +34,9 @@ struct FinalPhase {
   // How long to wait for unchanging reads to catch up, while `is_behind` returns true.
   Duration max_lag{};
   std::function<bool(const LastAnswers&)> is_behind = [](const LastAnswers&) { return true; };
+  // Returns whether a key's value is older than its last acknowledged update. That gets as much
+  // time as a disagreement between nodes. Null if the workload cannot tell.
+  std::function<bool(const Value& key, const Value& value)> is_stale = {};
 };
 
 // Returns the generator that runs the phase.

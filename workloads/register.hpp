@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -53,6 +54,8 @@ struct UsedKeys {
   std::int64_t begun = 0;              // keys 0 ... begun - 1 were live at some time
   std::optional<KeptKeys> kept = {};   // in a long run, other retired keys may have been dropped
   std::set<std::int64_t> unread = {};  // in a long run, retired keys that were not reread yet
+  // In `delete`, the values of the keys whose last update was acknowledged; nil after a deletion.
+  std::map<Value, Value> expected = {};
 };
 
 // Returns an endless, unpaced generator of reads, writes and cas on a few keys at a time. A key is

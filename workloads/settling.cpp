@@ -124,7 +124,19 @@ class Settling final : public Generator {
     if (!nothing_is_missing_) nothing_is_missing_ = sees_everything();
     is_behind_ =
         phase_->max_lag > unrest_ && all_have_answered() && phase_->is_behind(last_answers());
-    has_diverged_ = divergence_timeout_ > Duration{} && do_nodes_disagree(askers_);
+    has_diverged_ =
+        divergence_timeout_ > Duration{} && (do_nodes_disagree(askers_) || has_stale_value());
+  }
+
+  bool has_stale_value() const {
+    if (!phase_->is_stale) return false;
+    for (const Asker& asker : askers_) {
+      for (std::size_t i = 0; i < asker.reads.size(); ++i) {
+        const std::optional<Value>& value = asker.answers[i];
+        if (value && phase_->is_stale(asker.reads[i].key.value_or(Value()), *value)) return true;
+      }
+    }
+    return false;
   }
 
   bool all_have_answered() const {

@@ -384,6 +384,7 @@ class HttpConversation final : public ProtocolSession {
       return settings_.workload == "bank" ? sorted_by_account(*picked, value, path)
                                           : *std::move(picked);
     }
+    if (type == "dequeue" && value == Value(false)) return {};  // as PHP fetches no row
     if (may_find_nothing(type) && path_meets_empty_value(value, path) && !reports_failure(text))
       return {};
     throw ProtocolError(fmt::format("expected field `{}` in {}", path, shown_body(text)));

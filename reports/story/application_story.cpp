@@ -299,8 +299,8 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
         const FaultRecord* const kill =
             fault_during(record, "kill", {ended_at(accepted), ended_at(request.attempts.back())});
         chapter.likely_cause = fmt::format(
-            "A copy of an accepted request was not recognized {} later. Its idempotency key may "
-            "have expired{}.",
+            "A copy of an accepted request was not recognized {} later. Either the application "
+            "does not get its idempotency key, or the key has expired{}.",
             seconds(request.attempts.back().invoke_time - ended_at(accepted)),
             kill == nullptr ? "" : ", or was lost when " + fault_clause(*kill));
       }

@@ -25,10 +25,12 @@ bool has_read_value(const Operation& operation) {
 
 bool returns_only_keys(std::span<const Operation> operations) {
   int reads = 0;
+  std::set<Value> written;  // the keys that got their own number as a value
   for (const Operation& operation : operations) {
+    if (operation.f == "write" && operation.key == operation.input) written.insert(operation.input);
     if (!has_read_value(operation)) continue;
     if (operation.key != operation.output) return false;
-    ++reads;
+    if (!written.contains(operation.output)) ++reads;
   }
   return reads >= min_reads;
 }

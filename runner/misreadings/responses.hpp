@@ -70,6 +70,8 @@ std::string explain_by_fallback_page(const InvalidRun& run);
 std::string explain_by_other_field(const InvalidRun& run);
 std::string explain_by_other_column(const InvalidRun& run);
 std::string explain_by_key_column(const InvalidRun& run);
+// The value is not in the first column of a query.
+std::string explain_by_first_column(const InvalidRun& run);
 std::string explain_by_formatted_values(const InvalidRun& run);
 std::string explain_by_ignored_field(const InvalidRun& run);
 std::string explain_by_reported_count(const InvalidRun& run);

@@ -183,6 +183,29 @@ std::string explain_by_key_column(const InvalidRun& run) {
   return "every read returned its own key; make the value the first column of `client.read`";
 }
 
+// A query selects several columns, and the first one mostly holds what nobody wrote.
+std::string explain_by_first_column(const InvalidRun& run) {
+  constexpr std::size_t min_reads = 10;
+  const std::string request = strings::lower_case(run.client().text("read", ""));
+  if (!strings::contains(request, "select ") || request.find(',') >= request.find(" from ")) {
+    return "";
+  }
+  std::set<std::pair<std::optional<Value>, Value>> written;
+  std::size_t reads = 0, foreign = 0;
+  for (const Operation& one : run.copy_of_operations()) {
+    if (one.f != "read") {
+      written.emplace(
+          one.key, one.f == "cas" && one.input.is_list() ? one.input.as_list().back() : one.input);
+    } else if (one.key && !one.output.is_nil()) {
+      ++reads;
+      if (!written.contains({one.key, one.output})) ++foreign;
+    }
+  }
+  if (reads < min_reads || 2 * foreign <= reads) return "";
+  return "most reads returned values that nobody wrote; only the first column of `client.read` "
+         "counts, so make that the value";
+}
+
 // The system returns every value as a text such as "v17" or "17 EUR".
 std::string explain_by_formatted_values(const InvalidRun& run) {
   std::vector<Operation> operations = run.copy_of_operations();

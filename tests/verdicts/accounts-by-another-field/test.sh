@@ -13,5 +13,7 @@ for mode in richest-first branches; do
   expect_output 'right balances, but not in the order of their accounts'
 done
 run 1 richest-first,loses
+run 2 from-one
+expect_output 'numbered from 1'
 run 3 no-accounts
 expect_output 'the .transfer. request .* never worked.*status 404'

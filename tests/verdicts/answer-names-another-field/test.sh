@@ -17,3 +17,4 @@ expect_exit 1 faultrig try ./target.toml -w unique_ids --set 'client.generate=PO
 expect_output 'the same ID'
 run 2 unique_ids plain --set 'client.generate=POST /invoices' --set client.answer=created
 expect_output 'no anomaly if .number. holds the result'
+run 0 queue false

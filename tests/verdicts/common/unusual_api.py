@@ -50,6 +50,13 @@ def add(element):
 
 
 def transfer(source, destination, amount):
+    if "from-one" in modes:
+        source, destination = source - 1, destination - 1
+        if balances.get(source, 0) < amount:
+            return 409, {}
+        if destination not in balances:
+            balances[source] -= amount
+            return 200, {"state": "posted"}
     if balances[source] < amount:
         return 200, {"state": "insufficient_funds"}
     if "loses" not in modes or amount != 3:
@@ -81,7 +88,10 @@ def act(method, action, numbers):
         key = max(values, default=0)
         return 200, {"key": key, "value": values.get(key)}
     if action == "delete":
-        deleted.add(numbers[0])
+        if "deletes-late" in modes:
+            threading.Timer(15, deleted.add, numbers).start()
+        else:
+            deleted.add(numbers[0])
         return 200, {}
     if action == "batch":
         return 200, [queue.pop(0) for _ in queue[:3]]
@@ -100,7 +110,7 @@ def act(method, action, numbers):
         return 200, {}
     if action == "dequeue":
         empty = {"value": "", "found": False} if "flags" in modes else {"value": 0, "id": 0}
-        return 200, queue.pop(0) if queue else empty
+        return 200, queue.pop(0) if queue else False if "false" in modes else empty
     if action == "ids":
         return 200, {"value": next(ids)}
     if action == "rows" and not numbers and "joins" in modes:
@@ -123,6 +133,8 @@ def route(method, path):
         if "pages" in modes and method != "GET":
             head = b"<!DOCTYPE html><style>" + b"p {} " * 100 + b"</style>"
             return 404, head + b"<title>No\n such</title><p>route</p>"
+        if "no-database-on-n2" in modes and "n2" in modes:
+            return 200, {"results": [{"error": "no database"}], "ok": False}
         if "throttles" in modes and count > 40:
             return 429, {"detail": "slow down"}
         is_hit = count > 20 and count % 7 == 0

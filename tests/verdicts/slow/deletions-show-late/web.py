@@ -1,0 +1,1 @@
+../../accounts-by-another-field/web.py
