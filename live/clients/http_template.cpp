@@ -177,8 +177,10 @@ void HttpTemplate::read_headers(const ClientSettings& settings, const std::strin
   if (!options.has(key)) return;
   const Value& table = options.entries().at(key).value;
   if (!table.is_map()) {
-    throw options.error(key, fmt::format("`client.{}` must be a table", key),
-                        fmt::format(R"(for example {} = {{ Accept = "application/json" }})", key));
+    throw options.error(
+        key, fmt::format("`client.{}` must be a table", key),
+        fmt::format(R"(for example {} = {{ Accept = "application/json" }}, or JSON after --set)",
+                    key));
   }
   for (const auto& [name, value] : table.as_map()) {
     if (!may_set_header(name)) {

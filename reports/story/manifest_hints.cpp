@@ -224,7 +224,7 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
       (is_about_reads || verdict.checker == "total-queue")) {
     if (shows_no_write) {
       return "No dequeue returned anything that was enqueued. Either the queue keeps nothing, or "
-             "`client.enqueue` and `client.dequeue` lead to different queues or fields.";
+             "the client's enqueue and dequeue lead to different queues or fields.";
     }
     if (repeats_one_item(report.operations)) {
       return "The same value was dequeued again and again. Either the queue does not remove it, or "
