@@ -126,6 +126,26 @@ std::vector<RunPlan> plans_with_few_unknown_outcomes(const Trial& trial) {
   return plans;
 }
 
+// Whether several elements of a queue are missing that unknown dequeues may have taken.
+bool has_unaccounted_elements(const Trial& trial) {
+  for (const Verdict& verdict : trial.run.judgement.verdicts) {
+    for (const auto& [name, count] : verdict.statistics) {
+      if (verdict.checker == "total-queue" && name == "possibly taken") {
+        return std::stoull(count) >= min_unknown_outcomes;
+      }
+    }
+  }
+  return false;
+}
+
+// Returns a plan with the run's faults in which nothing is dequeued until they are healed.
+RunPlan plan_without_early_dequeues(const Trial& trial) {
+  RunPlan plan = control_plan(trial, ControlKind::without_instruments);
+  remove_stalls(plan, trial.run.record);
+  plan.workload_options.set("dequeue_weight", 0);
+  return plan;
+}
+
 // Downgrades each check in `reasons_by_check` to unknown, unless it has a confirmed finding.
 void downgrade_checks(std::vector<Verdict>& verdicts, const std::vector<Finding>& confirmed,
                       const std::map<std::string, std::string>& reasons_by_check) {
@@ -153,7 +173,7 @@ Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_
                   const Cancellation& cancellation) {
   const bool is_stored = trial.request.is_stored;
   if (is_stored && !runner.output().quiet && purpose.empty()) {
-    fmt::print(stderr, "unknown outcomes may hide losses, so a short control run follows\n");
+    fmt::print(stderr, "unknown outcomes may hide losses, so a control run follows\n");
   } else if (is_stored && !runner.output().quiet) {
     fmt::print(stderr, "checking the finding with a control run {}\n", purpose);
   }
@@ -372,7 +392,14 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
     if (!is_first || record.faults.empty() || cancellation_.is_requested()) return {};
   }
   std::vector<Trial> runs;
-  for (RunPlan& plan : plans_with_few_unknown_outcomes(trial)) {
+  std::vector<RunPlan> plans = plans_with_few_unknown_outcomes(trial);
+  const std::size_t short_plans = plans.size();
+  if (record.plan.keep_last.count() == 0 && has_unaccounted_elements(trial)) {
+    plans.push_back(plan_without_early_dequeues(trial));
+  }
+  std::size_t made = 0;
+  for (RunPlan& plan : plans) {
+    ++made;
     try {
       runs = {run_control(runner_, trial, std::move(plan), "", cancellation_)};
     } catch (const std::exception& error) {
@@ -388,7 +415,9 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
   if (result.validity != Validity::invalid) return {};
   const std::string reason = fmt::format(
       "a control run {} showed `{}`, which {} with unknown outcomes can hide in this run",
-      runs.front().run.record.faults.empty() ? "without faults" : "with only lost replies",
+      made > short_plans ? "that dequeued only after healing"
+      : made == 1        ? "without faults"
+                         : "with only lost replies",
       shown(result.findings.front().name()), counted(unknown, "update"));
   const std::map<std::string, std::string> reasons = {{result.findings.front().check, reason}};
   downgrade_checks(trial.result.verdicts, {}, reasons);

@@ -12,6 +12,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "harness/stored_files.hpp"
 
 namespace faultrig {
@@ -95,6 +96,21 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
   const auto path_of = [&](const NodeRecord& node, const char* name) {
     return folder.path() / "nodes" / node.name / name;
   };
+  // A broker's data may be misplaced although the database beside it has some. The services that
+  // call others need no data of their own.
+  for (const Service& service : manifest.services) {
+    if (service.gets_clients || !service.depends_on.empty() || !service.recipe.empty() ||
+        !service.node.ready_when_port_accepts) {
+      continue;
+    }
+    for (const NodeName& name : replica_names(service)) {
+      const fs::path node = folder.path() / "nodes" / name;
+      std::error_code missing;
+      if (fs::exists(node / discarded_file_note, missing) && !has_data(node / "data", manifest)) {
+        record.discarded_file = read_file(node / discarded_file_note);
+      }
+    }
+  }
   if (!record.main_ended || std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
         return has_data(path_of(node, "data"), manifest);
       })) {
@@ -113,7 +129,7 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
 }
 
 void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement) {
-  if (!record.has_empty_data && record.shared_file.empty()) return;
+  if (!record.has_empty_data && record.shared_file.empty() && record.discarded_file.empty()) return;
   const bool had_restart = had_fault(record, "kill", 1) || had_fault(record, "power", 1);
   const bool is_invalid = judgement.validity == Validity::invalid;
   std::string why;

@@ -2,7 +2,9 @@
 
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/convergence.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/generators/combinators.hpp"
+#include "harness/generators/run_facts.hpp"
 #include "workloads/parts.hpp"
 
 namespace faultrig {
@@ -28,9 +30,9 @@ CartLoadOptions read_cart_options(const Options& given) {
 // The first round shows that clients are served, also without a minority; what it sees may be old.
 // Then there is time for what the target promises, and only the second round is judged.
 GeneratorPtr reads_after_convergence(const std::shared_ptr<UsedKeys>& used,
-                                     const WorkloadSettings& settings) {
+                                     const WorkloadSettings& settings, Duration wait) {
   GeneratorPtr (*const pause)(Duration) = &sleep;
-  return phases({register_final_reads(used, settings.settle), pause(settings.convergence),
+  return phases({register_final_reads(used, settings.settle), pause(wait),
                  f_map({{"read", final_read}}, register_final_reads(used, settings.settle))});
 }
 
@@ -65,7 +67,11 @@ Completion CartCodec::reply(const Invocation& invocation, const Value& body) con
 bool CartCodec::is_idempotent(const Invocation& invocation) const { return is_read(invocation); }
 
 WorkloadMaker read_cart_workload(const RunPlan& plan) {
-  return [load = read_cart_options(plan.workload_options),
+  // Replicas need time to converge even if their manifest does not say how much.
+  const bool needs_default = plan.convergence.count() == 0 && plan.has_own_manifest() &&
+                             plan.nodes > 1 && !traits_of(plan.backend).is_simulated;
+  const Duration wait = needs_default ? facts_of(plan).unrest : Duration(plan.convergence);
+  return [wait, load = read_cart_options(plan.workload_options),
           has_final_reads = read_final_reads(plan.workload_options),
           settings = read_workload_settings(plan, {"add", "read", "delete"})] {
     const auto used = std::make_shared<UsedKeys>();
@@ -74,7 +80,7 @@ WorkloadMaker read_cart_workload(const RunPlan& plan) {
     workload.codec = std::make_unique<CartCodec>();
     workload.main = main_phase(settings, cart_load(load, used));
     used->live = scripted_keys(settings);
-    if (has_final_reads) workload.final = clients(reads_after_convergence(used, settings));
+    if (has_final_reads) workload.final = clients(reads_after_convergence(used, settings, wait));
     workload.checkers.push_back(std::make_unique<CartChecker>());
     judge_agreement(settings, workload);
     std::vector<std::string> kinds = required_kinds(

@@ -174,6 +174,7 @@ class WithoutExistingData final : public ForwardingCodec {
       const Value count = value.is_nil() ? Value(0) : as_amount_if_possible(value);
       if (count.is_integer()) return new_count(count.as_integer());
     }
+    if (data_->kind == DataKind::keys && value == Value(false)) return {};  // a missing key in PHP
     if (data_->kind == DataKind::keys && !value.is_nil()) return new_value(value, key);
     return value;
   }

@@ -400,7 +400,8 @@ bool is_background_worker(const TargetManifest& manifest, const Service& service
   const auto uses_it = [&](const Service& other) {
     return std::ranges::count(other.depends_on, service.name) > 0;
   };
-  return !service.gets_clients && service.recipe.empty() && !service.depends_on.empty() &&
+  const bool calls_others = !service.depends_on.empty() || !service.node.ready_when_port_accepts;
+  return !service.gets_clients && service.recipe.empty() && calls_others &&
          service.node.failures.restarts && std::ranges::none_of(manifest.services, uses_it);
 }
 

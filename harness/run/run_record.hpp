@@ -186,7 +186,7 @@ struct RunRecord {
   std::optional<Time> connected;  // a probe then found the network fully connected
   bool reads_at_end = true;       // the workload has final reads, by which recovery is measured
   bool has_empty_data = false;  // no node had a file in {data} at the end, as far as that is known
-  std::string discarded_file;   // in that case, a file that a kill removed from /tmp; may be empty
+  std::string discarded_file;   // data that a kill removed from a node's /tmp; may be empty
   // A database file that concurrent runs have shared (experiment/shared_data.hpp); usually empty.
   std::string shared_file;
   std::optional<Time> recovered;  // first successful operation after healing

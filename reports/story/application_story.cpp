@@ -37,6 +37,8 @@ void add_lost_replies(const RunRecord& record, const Operation& operation,
                                  seconds(first->at), first->from,
                                  is_node(first->to) ? first->to : "that client", fault.id),
                      {operation.invoked_at}});
+    // One lost reply may overlap several operations.
+    if (steps.size() > 1 && steps[steps.size() - 2].text == steps.back().text) steps.pop_back();
   }
 }
 

@@ -72,6 +72,19 @@ bool confirms_update(const SuccessResponse& response, const InvalidRun& run) {
                                  "skip", "drop", "unavailable", "retry", "again", "code", "limit"});
 }
 
+// Whether the only updates before the first fault got these responses, and reads saw them work.
+bool are_proven_successes(const ResponseGroup& group, const InvalidRun& run) {
+  const std::string& f = run.operation_of(*group.front()).f;
+  if ((f != "add" && f != "transfer") || !run.responses().contains("read")) return false;
+  const auto is_early = [&](const SuccessResponse& one) { return run.precedes_faults(one); };
+  std::set<Value> states;
+  for (const SuccessResponse& read : run.responses().at("read")) {
+    if (is_early(read)) states.insert(run.operation_of(read).output);
+  }
+  const auto early = std::ranges::count_if(group, [&](const auto* one) { return is_early(*one); });
+  return states.size() > 1 && early == std::ranges::count_if(run.responses().at(f), is_early);
+}
+
 Validity recheck_with(Outcome outcome, const ResponseGroup& group, const InvalidRun& run) {
   std::vector<Operation> operations = run.copy_of_operations();
   // A process ends with an operation whose outcome is unknown.
@@ -208,6 +221,11 @@ std::string explain_by_refusals(const InvalidRun& run) {
     for (auto& [mark, group] : by_mark) {
       if (group.size() == responses.size() || are_all_retries(group, retries)) continue;
       if (promises_work(*group.front()) || confirms_update(*group.front(), run)) continue;
+      const bool claims_earlier_effect =
+          !retries.empty() && std::ranges::all_of(group, [](const auto* one) {
+            return live::mentions_duplicate(one->text);
+          });
+      if (claims_earlier_effect || are_proven_successes(group, run)) continue;
       if (known.insert(group).second) groups.push_back(std::move(group));
     }
   }

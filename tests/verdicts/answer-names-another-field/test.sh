@@ -18,3 +18,5 @@ expect_output 'the same ID'
 run 2 unique_ids plain --set 'client.generate=POST /invoices' --set client.answer=created
 expect_output 'no anomaly if .number. holds the result'
 run 0 queue false
+run 0 register false
+expect_no_output 'had a value before any write'

@@ -17,6 +17,8 @@ def register(method, key, *numbers):
     if method == "GET":
         if old is not None and ("decimal" in modes or "euros" in modes):
             old = f"{old}.00" if "decimal" in modes else f"{old} EUR"
+        if old is None and "false" in modes:
+            old = False
         return 200, {"value": old, "version": next(ids), "deleted": key in deleted}
     if not numbers:
         values[key] = None
@@ -40,6 +42,8 @@ def add(element):
         digest = "x" * (next(ids) % 50 + 1)
         rows.append(None if "nulls" in modes else -element if "negates" in modes else digest)
     elif is_repeated:
+        if "confirms-repeats" in modes:
+            return 200, {"note": "Already processed"}
         return 409, {"error": "already processed"}
     elif "claims-early" in modes and element == 10:
         return 500, {"error": "the insert timed out"}

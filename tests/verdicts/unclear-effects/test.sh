@@ -8,3 +8,4 @@ run 2 exactly_once claims-early "${rows[@]}"
 expect_output 'last read lacks request 10'
 run 2 exactly_once slugs "${rows[@]}"
 expect_output 'only for requests that were repeated'
+run 1 exactly_once claims-early,confirms-repeats "${rows[@]}" --set workload.within_ms=500
