@@ -100,7 +100,8 @@ Measured measure(const ServiceLimit& limit, std::span<const Operation> operation
     if (operation.invoke_time >= main_ended) continue;
     if (!limit.kind.empty() && operation.f != limit.kind) continue;
     ++measured.requests;
-    if (!is_answered(operation)) ++measured.errors;
+    // A node may itself respond that the request has timed out.
+    if (operation.outcome == Outcome::info || !is_answered(operation)) ++measured.errors;
     if (operation.outcome != Outcome::ok || !operation.complete_time) continue;
     const Duration took = *operation.complete_time - operation.invoke_time;
     measured.latencies.push_back(std::chrono::duration<double, std::milli>(took).count());

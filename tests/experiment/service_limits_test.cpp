@@ -51,6 +51,18 @@ TEST(ServiceLimits, errors_are_a_share_and_rates_count_successes) {
   EXPECT_EQ(judged("rate > 19").validity, Validity::invalid);
 }
 
+TEST(ServiceLimits, a_timeout_that_the_node_reports_is_an_error) {
+  std::vector<Operation> operations = some_requests();
+  for (Operation& operation : operations) {
+    if (operation.error) operation.error = "timeout: no quorum in time";
+  }
+  RunRecord record;
+  record.ready = Time{};
+  record.main_ended = milliseconds(10'000);
+  EXPECT_EQ(check_service_limits(read_service_limits("errors < 1%"), operations, record).validity,
+            Validity::invalid);
+}
+
 TEST(ServiceLimits, one_that_is_missed_is_named_with_its_figure) {
   const Verdict verdict = judged("errors < 50%, read p90 < 20ms");
   EXPECT_EQ(verdict.reasons,
