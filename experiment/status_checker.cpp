@@ -408,15 +408,22 @@ BrokenInvariant StatusChecker::conflict(std::string property, std::string headli
   return broken;
 }
 
-void StatusChecker::add(BrokenInvariant violation) {
+// Quotes a line of the violation that seems to be about another node; empty if there is none.
+static std::string line_about_peer_in(const BrokenInvariant& violation) {
   static const LogExpression about_peer(
       R"([Rr]eceiv|\b(?:[Ff]rom|[Pp]eer|[Ss]ender|tally)[=:]|)"
       R"((?:[Rr]esponse|[Rr]eply|[Vv]ote) from|[Pp]re-?[Vv]ote (?:granted|denied))");
   for (const auto& event : violation.events) {
     if (violation.property == "state-machine-safety" || !about_peer.matches_line(event.words))
       continue;
-    if (line_about_peer_.empty())
-      line_about_peer_ = fmt::format("{} logged {}", event.node, event.words);
+    return fmt::format("{} logged {}", event.node, event.words);
+  }
+  return "";
+}
+
+void StatusChecker::add(BrokenInvariant violation) {
+  if (std::string line = line_about_peer_in(violation); !line.empty()) {
+    if (line_about_peer_.empty()) line_about_peer_ = std::move(line);
     return;
   }
   if (std::ranges::count(violations_, violation.property, &BrokenInvariant::property) > 0) return;
@@ -425,9 +432,13 @@ void StatusChecker::add(BrokenInvariant violation) {
 
 void StatusChecker::note_in(RunRecord& record) const {
   std::vector<BrokenInvariant> found = violations_;
+  std::string about_peer = line_about_peer_;
   for (const auto& [name, node] : nodes_) {
     for (const auto& [id, group] : node.groups) {
-      if (group.replay) found.push_back(group.replay->violation);
+      if (!group.replay) continue;
+      const std::string line = line_about_peer_in(group.replay->violation);
+      if (line.empty()) found.push_back(group.replay->violation);
+      if (about_peer.empty()) about_peer = line;
     }
   }
   if (inferred_violation_ && knows_role_changes_) found.push_back(*inferred_violation_);
@@ -452,13 +463,11 @@ void StatusChecker::note_in(RunRecord& record) const {
   if (record.ready && leader_ && !has_leader_line_) {
     record.warnings.emplace_back("leaders were not checked: no line matched `roles.leader_log`");
   }
-  if (!record.ready || !(term_ || vote_ || state_ || has_query_ || !line_about_peer_.empty()))
-    return;
+  if (!record.ready || !(term_ || vote_ || state_ || has_query_ || !about_peer.empty())) return;
   std::vector<std::string>& not_checked = record.status.emplace(counts_).not_checked;
-  if (!line_about_peer_.empty()) {
+  if (!about_peer.empty()) {
     not_checked.push_back(
-        "a pattern under [roles] seems to match the terms or votes of other nodes: " +
-        line_about_peer_);
+        "a pattern under [roles] seems to match the terms or votes of other nodes: " + about_peer);
   }
   if (!line_about_entry_.empty()) {
     not_checked.push_back(fmt::format(

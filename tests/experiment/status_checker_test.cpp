@@ -160,6 +160,7 @@ TEST(StatusChecker, a_node_may_replay_all_its_old_terms_at_once) {
   EXPECT_EQ(after_restart({"term 1", "term 2"}), lost);
   EXPECT_EQ(after_restart({"term 2", "later", "term 4"}), lost);
   EXPECT_EQ(after_restart({"term 3", "term 4"}), lost);
+  EXPECT_EQ(after_restart({"term 2 received from n2"}), Properties());
 }
 
 TEST(ElectionWatch, tells_a_line_about_another_leader) {
