@@ -79,7 +79,15 @@ bool is_error_text(const std::string& text) {
 }
 
 bool mentions_duplicate(const std::string& text) {
-  return strings::contains_any(strings::lower_case(text), {"duplicate", "already", "exists"});
+  std::string lower = strings::lower_case(text);
+  // These phrases do not say that an earlier request has taken effect.
+  for (const char* other :
+       {"already closed", "already been closed", "already in progress", "already in use",
+        "already locked", "already running", "already aborted", "already rolled back",
+        "clients already", "not exists", "no longer exists"}) {
+    lower = strings::replace_all(lower, other, "");
+  }
+  return strings::contains_any(lower, {"duplicate", "already", "exists"});
 }
 
 bool reports_failure(const std::string& text) {

@@ -20,3 +20,4 @@ expect_output 'no anomaly if .number. holds the result'
 run 0 queue false
 run 0 register false
 expect_no_output 'had a value before any write'
+run 0 register overloaded

@@ -144,6 +144,8 @@ def route(method, path):
         is_hit = count > 20 and count % 7 == 0
         if is_hit and "outages" in modes:
             return 200, {"success": False, "error": "database unavailable", "value": 0}
+        if is_hit and "overloaded" in modes and method != "GET":
+            return 200, {"ok": False, "error": "sorry, too many clients already"}
         if is_hit and "php" in modes and method != "GET":
             return 200, b"<br />\n<b>Fatal error</b>:  Uncaught PDOException"
         if is_hit and "apologizes" in modes and method != "GET":
