@@ -310,17 +310,41 @@ void doubt_unreadable_nodes(std::span<const Operation> operations, const RunReco
     }
   }
   for (const auto& [node, reads] : failed) {
-    const bool serves_no_reads =
-        !read_before.contains(node) &&
-        strings::contains_any(strings::lower_case(reads.back()->error.value_or("")),
-                              {"leader", "primary", "master", "standby", "backup", "follower"});
-    if (reads.size() < min_reads || serves_no_reads || read_after.empty() ||
+    if (reads.size() < min_reads || !read_before.contains(node) || read_after.empty() ||
         read_after.contains(node)) {
       continue;
     }
     return add_doubt(verdict, {UnknownCause::no_success, "final read"},
                      fmt::format("unlike other nodes, {} could not be read after healing, so its "
                                  "data was not checked: {} reads failed, the last with {}",
+                                 node, reads.size(), printable(reads.back()->error.value_or(""))));
+  }
+}
+
+// A standby may decline all reads, but one that only reports errors has probably not been set up.
+void doubt_nodes_never_read(std::span<const Operation> operations, const RunRecord& record,
+                            Verdict& verdict) {
+  constexpr std::size_t min_reads = 5;
+  if (record.simulation || !record.connected || !record.plan.has_own_manifest()) return;
+  std::set<std::string> working;
+  std::map<std::string, std::vector<const Operation*>> failed;
+  for (const Operation& read : operations) {
+    if (read.f != "read") continue;
+    const std::string error = read.error.value_or("");
+    const int status = http_status_in(error);
+    if (read.outcome == Outcome::ok ||
+        strings::contains_any(strings::lower_case(error), {"leader", "primary", "master", "standby",
+                                                           "backup", "follower", "witness"})) {
+      working.insert(read.node);
+    } else if (is_unreadable_response(error) || status == 200 || status == 404 || status == 500) {
+      failed[read.node].push_back(&read);
+    }
+  }
+  for (const auto& [node, reads] : failed) {
+    if (reads.size() < min_reads || working.empty() || working.contains(node)) continue;
+    return add_doubt(verdict, {UnknownCause::no_success, "final read"},
+                     fmt::format("unlike other nodes, {} could never be read, so check its setup: "
+                                 "{} reads failed, the last with {}",
                                  node, reads.size(), printable(reads.back()->error.value_or(""))));
   }
 }
@@ -457,6 +481,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     }
     doubt_unreadable_keys(history.operations(), record, service);
     doubt_unreadable_nodes(history.operations(), record, service);
+    doubt_nodes_never_read(history.operations(), record, service);
     doubt_malformed_values(history.operations(), record, service);
     doubt_stopped_updates(history.operations(), record, service);
     doubt_lasting_errors(history.operations(), record, service);

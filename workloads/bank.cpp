@@ -103,7 +103,8 @@ class LedgerCodec final : public ForwardingCodec {
 };
 
 // The final reads wait until the balances have stopped changing, since a snapshot may be stale.
-void check_transfers(const BankOptions& bank, Duration timeout, Workload& workload) {
+void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
+                     Workload& workload) {
   const auto ledger = std::make_shared<Ledger>();
   workload.codec = std::make_unique<LedgerCodec>(std::move(workload.codec), ledger);
   workload.probe = probe_with({"read"});
@@ -111,8 +112,8 @@ void check_transfers(const BankOptions& bank, Duration timeout, Workload& worklo
   last.steps = [](std::size_t, std::size_t) {
     return std::vector<OperationSpec>{{"read", Value("final")}};
   };
-  last.quiet = quiet_before_final_reads;
-  last.patience = timeout;
+  last.quiet = std::max<Duration>(quiet_before_final_reads, settings.convergence);
+  last.patience = settings.settle;
   last.max_lag = bank.within > Duration{} ? bank.within : max_snapshot_lag;
   last.is_behind = [ledger, may_overdraw = bank.may_overdraw](const LastAnswers& answers) {
     return ledger->has_initial_balances() && (may_overdraw || !ledger->may_have_ignored_some()) &&
@@ -165,8 +166,7 @@ WorkloadMaker read_bank_workload(const RunPlan& plan) {
     }
     workload.sieve = bank_sieve();
     workload.checkers.push_back(std::make_unique<BankChecker>(rules_of(bank)));
-    if (bank.checks_transfers && bank.has_final_reads)
-      check_transfers(bank, settings.settle, workload);
+    if (bank.checks_transfers && bank.has_final_reads) check_transfers(bank, settings, workload);
     workload.checkers.push_back(std::make_unique<ActivityChecker>(required_kinds(
         settings, {{"read", bank.read_weight}, {"transfer", bank.transfer_weight}})));
     return workload;

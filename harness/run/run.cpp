@@ -183,7 +183,12 @@ class RunInProgress {
     if (parts_.resumed_load != nullptr) {
       using enum UpdateRecovery::Period;
       const auto earlier = injector_.records().empty() ? before_faults : under_faults;
-      updates_.see(event, record_.healed ? after_healing : earlier, parts_.codec);
+      // Old items are dequeued first even if the load has no dequeues, and then none will follow.
+      const bool is_in_load =
+          event.f != "dequeue" || plan_.workload != "queue" ||
+          !plan_.workload_options.has("dequeue_weight") ||
+          plan_.workload_options.entries().at("dequeue_weight").value != Value(0);
+      if (is_in_load) updates_.see(event, record_.healed ? after_healing : earlier, parts_.codec);
     }
     if (record_.healed) {
       if (parts_.folder != nullptr) last_word_.see(event);

@@ -64,7 +64,8 @@ bool confirms_update(const SuccessResponse& response, const InvalidRun& run) {
   const auto is_doubtful = [](const auto& field) {
     return field.second == Value(false) || field.second == Value(0) || field.second.is_nil();
   };
-  return (f == "add" || f == "write" || f == "enqueue") &&
+  return (f == "add" || f == "write" || f == "enqueue" ||
+          (f == "transfer" && response.fields.size() == 1)) &&
          std::ranges::any_of(response.fields, is_flag) &&
          std::ranges::none_of(response.fields, is_doubtful) &&
          !strings::contains_any(strings::lower_case(response.text),

@@ -183,7 +183,8 @@ std::string explain_by_key_column(const InvalidRun& run) {
   return "every read returned its own key; make the value the first column of `client.read`";
 }
 
-// A query selects several columns, and the first one mostly holds what nobody wrote.
+// A query selects several columns, and the first one is a version or mostly holds what nobody
+// wrote.
 std::string explain_by_first_column(const InvalidRun& run) {
   constexpr std::size_t min_reads = 10;
   const std::string request = strings::lower_case(run.client().text("read", ""));
@@ -201,8 +202,11 @@ std::string explain_by_first_column(const InvalidRun& run) {
       if (!written.contains({one.key, one.output})) ++foreign;
     }
   }
-  if (reads < min_reads || 2 * foreign <= reads) return "";
-  return "most reads returned values that nobody wrote; only the first column of `client.read` "
+  // A key's values count up from 1, so its version often equals one of them.
+  const bool is_version = reads > 0 && strings::contains_any(request.substr(0, request.find(',')),
+                                                             {"version", "revision"});
+  if (!is_version && (reads < min_reads || 2 * foreign <= reads)) return "";
+  return "reads do not seem to return the written values; only the first column of `client.read` "
          "counts, so make that the value";
 }
 

@@ -254,15 +254,18 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
                          (plan.nodes == 1 || plan.workload != "bank");
   // The final reads of the other workloads wait until nothing has changed for 10 s anyway.
   constexpr Duration default_wait = std::chrono::seconds(10), max_wait = std::chrono::minutes(10);
+  constexpr Duration default_quiet = std::chrono::seconds(2);
   Duration within{};
   if (is_application(manifest) || may_defer) {
     // A --settle below its default shortens the wait, and no other does.
     const bool is_shortened = plan.is_given(&RunPlan::settle) && plan.settle < RunPlan().settle;
     within = is_shortened ? plan.settle : std::max<Duration>(plan.settle, max_redelivery_time);
   }
-  // A set waits for convergence by itself.
-  if (is_users_system && plan.workload != "set") {
-    within = std::max<Duration>(within, plan.convergence);
+  // A set and a bank wait for convergence by themselves.
+  if (is_users_system && is_queue) within = std::max<Duration>(within, plan.convergence);
+  if (is_users_system && plan.workload == "counter" && plan.convergence > default_quiet) {
+    options.set("quiet_ms",
+                std::min<Duration>(plan.convergence, max_wait) / std::chrono::milliseconds(1));
   }
   if (within <= (is_queue ? Duration{} : default_wait)) return;
   options.set("within_ms", std::min(within, max_wait) / std::chrono::milliseconds(1));

@@ -2,7 +2,7 @@
 # Rows that change their order are sorted by the field that numbers the accounts, and not by a rank.
 require python3
 run() {
-  expect_exit "$1" faultrig run ./target.toml --faults none --duration 1s --rate 100 --seed 1 -w bank \
+  expect_exit "$1" faultrig run ./target.toml --faults none --duration 1s --rate 200 --clients 2 --seed 1 -w bank --set workload.max_transfer=10 \
     --set "target.mode=$2" --set 'client.read=GET /bank' --set 'client.answer=*.balance' --set workload.within_ms=500
 }
 run 0 ibans

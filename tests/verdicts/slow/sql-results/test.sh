@@ -2,7 +2,7 @@
 # SQL results keep their types, and an invariant must be a query.
 run() { expect_exit "$1" faultrig run ./target.toml --clients 3 --rate 40 --duration 1s --faults none --seed 1 "${@:2}"; }
 run 0
-run 2 --duration 3s --set 'client.read=db: SELECT v + 5000, v FROM kv WHERE k = {key}'
+run 2 --set 'client.read=db: SELECT v + 1 AS version, v FROM kv WHERE k = {key}'
 expect_output 'only the first column'
 run 0 --workload ./types.lua
 printf '[invariants]\nno_rows = "-- SELECT k FROM kv"\n' >>target.toml

@@ -2,7 +2,7 @@
 # Updates that an API acknowledges during an outage are lost, even if as many dequeues have failed.
 # The worker has no depends_on, and may still die of the outage.
 require python3
-run=(faultrig run ./target.toml --faults kill-one --duration 6s --rate 60 --seed 1 --set workload.within_ms=500
+run=(faultrig run ./target.toml --faults kill-one --duration 6s --rate 60 --seed 1 --set workload.within_ms=3000
   --set 'nemesis.kill.targets=["store"]' --set nemesis.first_ms=2500 --set nemesis.duration_ms=1000
   --set nemesis.interval_ms=60000)
 queue=(--set workload.enqueue_weight=1 --set workload.dequeue_weight=3)
