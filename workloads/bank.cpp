@@ -1,10 +1,13 @@
 #include "workloads/bank.hpp"
 
+#include <map>
+
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/bank.hpp"
 #include "checkers/invariants/transfers.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
+#include "harness/run/operation_errors.hpp"
 #include "workloads/application_replies.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/forwarding_codec.hpp"
@@ -102,11 +105,39 @@ class LedgerCodec final : public ForwardingCodec {
   std::shared_ptr<Ledger> ledger_;
 };
 
+// Tells the ledger of the transfers that could not be sent, for which a codec sees no response.
+class NotingUnsentTransfers final : public Generator {
+ public:
+  NotingUnsentTransfers(GeneratorPtr inner, std::shared_ptr<Ledger> ledger)
+      : inner_(std::move(inner)), ledger_(std::move(ledger)) {}
+
+  Offer offer(const GeneratorContext& context) override { return inner_.offer(context); }
+  void take() override { inner_.take(); }
+  void update(const GeneratorContext& context, const GeneratorEvent& happened) override {
+    const Event& event = happened.event;
+    if (event.type == EventType::invoke) inputs_[happened.worker] = event.value;
+    if (event.f == "transfer" && event.type == EventType::fail &&
+        transport_failure_of(event.error.value_or(""))) {
+      ledger_->note_outcome(inputs_[happened.worker], Outcome::fail, false);
+    }
+    inner_.update(context, happened);
+  }
+  std::unique_ptr<Generator> clone() const override {
+    return std::make_unique<NotingUnsentTransfers>(*this);
+  }
+
+ private:
+  GeneratorPtr inner_;
+  std::map<WorkerId, Value> inputs_;  // of each client's last request
+  std::shared_ptr<Ledger> ledger_;
+};
+
 // The final reads wait until the balances have stopped changing, since a snapshot may be stale.
 void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
                      Workload& workload) {
   const auto ledger = std::make_shared<Ledger>();
   workload.codec = std::make_unique<LedgerCodec>(std::move(workload.codec), ledger);
+  workload.main = std::make_unique<NotingUnsentTransfers>(std::move(workload.main), ledger);
   workload.probe = probe_with({"read"});
   FinalPhase last;
   last.steps = [](std::size_t, std::size_t) {

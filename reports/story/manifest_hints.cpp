@@ -107,6 +107,17 @@ bool are_counters_separate(std::span<const Operation> operations) {
          std::ranges::all_of(last_count, has_most_of_its_own);
 }
 
+// Whether there are several nodes, and each ends with balances that no other has.
+bool are_banks_separate(std::span<const Operation> operations) {
+  std::map<std::string, Value> last_reads;
+  for (const Operation& operation : operations) {
+    if (has_read_value(operation)) last_reads[operation.node] = operation.output;
+  }
+  std::set<Value> distinct;
+  for (const auto& [node, balances] : last_reads) distinct.insert(balances);
+  return distinct.size() > 1 && distinct.size() == last_reads.size();
+}
+
 // Unlike the check of activity, this does not count a successful compare-and-set as a read.
 bool reads_show_no_write(std::span<const Operation> operations) {
   std::set<Value> written;
@@ -227,7 +238,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
              "the client's enqueue and dequeue lead to different queues or fields.";
     }
     if (repeats_one_item(report.operations)) {
-      return "The same value was dequeued again and again. Either the queue does not remove it, or "
+      return "The same value was dequeued again and again. Either the queue does not remove it "
+             "atomically, or "
              "`client.dequeue` only peeks, or `client.answer` names another field.";
     }
     return !returns_many_unsent_items(report.operations)
@@ -262,6 +274,10 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
         "No read from {} ever returned any data. Replication may never have started; check its "
         "addresses and credentials, and the nodes' logs.",
         listed(nodes));
+  }
+  if (verdict.checker == "transfers" && are_banks_separate(report.operations)) {
+    return "Each node ends with different balances. If they are separate banks, set `nodes = 1` or "
+           "give them one database; otherwise check how they find each other.";
   }
   if (verdict.checker == "linearizable" && accepts_every_cas(report.operations)) {
     return "No compare-and-set was ever declined. Either the system ignores the condition, or it "

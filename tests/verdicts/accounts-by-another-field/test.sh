@@ -17,3 +17,6 @@ run 2 from-one
 expect_output 'numbered from 1'
 run 3 no-accounts
 expect_output 'the .transfer. request .* never worked.*status 404'
+sed -i 's/^nodes = 1/nodes = 2/' target.toml
+run 1 plain
+expect_output 'If they are separate banks'

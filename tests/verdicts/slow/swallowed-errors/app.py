@@ -8,6 +8,7 @@ import time
 from json_http import call, serve
 
 role, option = sys.argv[1:]
+reads = []
 lock, file = threading.Lock(), "/dev/shm/store.db" if option == "shm" else "store.db"
 
 
@@ -31,6 +32,9 @@ def store(_, path, body):
 
 
 def api(method, path, body):
+    if option == "lags" and path == "/balances":
+        reads.append((time.monotonic(), call("store", method, path)))
+        return 200, max([read for read in reads if read[0] < time.monotonic() - 4] or reads[:1])[1]
     try:
         return 200, call("store", method, path, body)
     except OSError:

@@ -14,3 +14,6 @@ expect_exit 0 "${run[@]}" "${bank[@]}"
 expect_exit 1 "${run[@]}" "${bank[@]}" --set target.mode=swallows
 expect_exit 2 "${run[@]}" --set workload.dequeue_weight=0 --set target.folder=shm
 expect_output 'seems to keep its data in /dev/shm'
+# Transfers that could not be sent are not in doubt, so they do not end the wait for a stale read.
+expect_exit 0 faultrig run ./target.toml --faults kill-one --duration 9s --rate 60 --seed 1 "${bank[@]}" \
+  --set target.mode=lags --set 'nemesis.kill.targets=["api"]' --set nemesis.duration_ms=4000 --set nemesis.interval_ms=60000
