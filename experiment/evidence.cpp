@@ -336,7 +336,8 @@ void doubt_nodes_never_read(std::span<const Operation> operations, const RunReco
         strings::contains_any(strings::lower_case(error), {"leader", "primary", "master", "standby",
                                                            "backup", "follower", "witness"})) {
       working.insert(read.node);
-    } else if (is_unreadable_response(error) || status == 200 || status == 404 || status == 500) {
+    } else if (is_unreadable_response(error) || error_prefix(error) == "key-does-not-exist" ||
+               status == 200 || status == 404 || status == 500) {
       failed[read.node].push_back(&read);
     }
   }
