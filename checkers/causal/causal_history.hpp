@@ -137,6 +137,7 @@ class WrittenValues {
     std::uint32_t writer = none;
     bool is_integer = true;
   };
+  // Returns the index of the matching entry, or of the free one where it would be inserted.
   std::size_t place_of(std::int64_t code, std::uint32_t key, bool is_integer) const;
   void rehash(std::size_t least);
 

@@ -50,13 +50,17 @@ class CausalJudge {
   CausalLimits left() const {
     return {limits_.steps - std::min(limits_.steps, steps_), limits_.bytes};
   }
+  // Computes a level's result, which `result_of` caches.
   Result decide(CausalLevel level);
   Result decide_guarantee(SessionGuarantee guarantee);
   Result decide_read_atomic();
+  // Also builds `order_` and `conflicts_`, which the stronger levels need.
   Result decide_causal();
   Result decide_convergence();
+  // Checks PRAM if `order` is null, and causal memory otherwise.
   Result decide_views(CausalOrder* order);
   const Result& result_of(CausalLevel level);
+  // Proves each stale read, and returns the proof with the fewest operations.
   CausalProof shortest_stale(const std::vector<ConflictOrder::Stale>& stale,
                              std::string_view pattern);
   CausalProof prove_stale(PathSearch& search, const ConflictOrder::Stale& stale) const;

@@ -82,7 +82,9 @@ class PathSearch {
     LinkReason reason = LinkReason::session_order;
     std::uint32_t read = 0;
   };
+  // Calls `reach` for each successor of the operation.
   void expand(std::uint32_t operation, const Limits& limits);
+  // Queues the operation and records the link to it, unless it is visited or outside the limits.
   void reach(std::uint32_t operation, std::uint32_t from, LinkReason reason, std::uint32_t read,
              const Limits& limits);
   bool is_inside(std::uint32_t operation, const Limits& limits) const;

@@ -58,6 +58,7 @@ class SessionRun {
   std::uint32_t at(std::uint32_t session) const { return at_[session]; }
 
  private:
+  // Registers the session to be woken once `operation` is done. It does not block.
   void wait(std::uint32_t session, std::uint32_t operation) {
     const std::uint32_t other = history_.session_of[operation];
     wants_[session] = operation;

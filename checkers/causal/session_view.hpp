@@ -94,25 +94,35 @@ class BeforeReads {
  private:
   using Clocks = std::vector<ClockTree::Clock>;
 
+  // Like `is_before`, but according to `clocks`.
   bool is_below(const Clocks& clocks, std::uint32_t operation, std::uint32_t index) const {
     const std::uint32_t session = history_.session_of[operation];
     return (session == session_ && operation <= reads_[index]) ||
            operation < tree_->bound(clocks[index], session);
   }
+  // Like `first_after`, but according to `clocks`.
   std::uint32_t first_in(const Clocks& clocks, std::uint32_t operation, std::uint32_t index) const;
+  // Initializes the reads' clocks, and sets the refutation if a read returned a later own write.
   void start();
   void fill_first_reads();
+  // Like `first_after`, but ignores the added edges.
   std::uint32_t first_surely_after(std::uint32_t operation, std::uint32_t index) const {
     return fills_ ? first_read_[operation] : first_in(base_, operation, index);
   }
+  // Returns the clock extended by the operation and its past in the base order.
   ClockTree::Clock include(ClockTree::Clock clock, std::uint32_t operation);
+  // Returns whether `from` precedes `to` without any added edge.
   bool is_implied(std::uint32_t from, std::uint32_t to) const;
   // Extends the read's predecessors until they are closed under the edges of later reads.
   void close(std::uint32_t index);
   // Adds the edges that the read implies, or sets the refutation.
   void look(std::uint32_t index);
+  // Calls `compare` on the slot's last write below `bound`, unless the read returned that write.
   void look_at(std::uint32_t index, std::uint32_t slot, std::uint32_t bound);
+  // Orders `write` before the read's source, or sets the refutation if that is impossible.
   void compare(std::uint32_t index, std::uint32_t slot, std::uint32_t write);
+  // Returns the slot's last write below `bound`, or `none`. Within one session's computation, a
+  // slot's bound must not increase.
   std::uint32_t last_before(std::uint32_t slot, std::uint32_t bound);
 
   // The state of a slot while this session is computed.
@@ -181,8 +191,11 @@ class ReadLayers {
   };
   void find_inner_edges(const BeforeReads& before, std::uint64_t& steps);
   bool is_acyclic(const BeforeReads& before, std::span<const Inner> edges, std::uint64_t& steps);
+  // Returns whether the layer is acyclic, by testing its edges pairwise, and sets `suspects_`.
   bool compare(const BeforeReads& before, std::span<const Inner> edges);
+  // Like `compare`, but sorts the layer topologically.
   bool run(const BeforeReads& before, std::span<const Inner> edges, std::uint64_t& steps);
+  // Returns a predecessor of the operation that is not done yet, or `none`.
   std::uint32_t blocker(const BeforeReads& before, std::uint32_t operation);
   bool is_before_or_same(std::uint32_t a, std::uint32_t b) const {
     if (history_.session_of[a] == history_.session_of[b]) return a <= b;
