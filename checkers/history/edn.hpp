@@ -74,11 +74,15 @@ class EdnReader {
   // Reads a map. A nonempty `space` is a Clojure namespace, which is prefixed to the keys.
   Value read_map(int depth, std::string_view space = "");
   Value read_string();
+  // Reads a regular expression, #"a+", as a string with its backslashes.
   Value read_pattern();
   Value read_character();
+  // Reads a form that starts with `#`.
   Value read_dispatch(int depth);
   Value read_tagged(int depth);
+  // Reads a namespaced map: #:user{:a 1}.
   Value read_map_in_space(int depth);
+  // Reads Clojure's #<...> as a string.
   Value read_unreadable();
   std::string_view read_token();
   Value value_of_token(std::string_view token) const;

@@ -41,6 +41,7 @@ Time zero_of_clock(Time first);
 // Returns the event that these fields describe, without its process, index and time.
 Event event_of(const ToldFields& told);
 bool marks_final_operation(std::string_view field);
+// Returns whether the field is a Kafka consumer's nonempty `:rebalance-log`.
 bool records_rebalance(std::string_view field, const Value& value);
 
 // Collects the events of another tool's file, and builds a History from them.
@@ -95,16 +96,25 @@ class ForeignEvents {
  private:
   // Throws HistoryError.
   [[noreturn]] void refuse(std::int64_t line, std::string rule) const;
+  // Returns the process's own number, or a provisional negative one for a name or a nonzero lane.
   ProcessId number_of(const Value& process, int lane);
   ProcessId new_process(std::string name);
   std::string name_of(ProcessId process) const;
+  // Orders the events and normalizes their times. Without timestamps, positions serve as times.
   FoundOrder settle_order_and_times();
+  // Uses the events' ids as their processes, if each id belongs to exactly one operation.
   void join_by_ids();
+  // Moves the events of non-clients to `nemesis_`, and gives named clients their final numbers.
   void set_nemesis_apart();
+  // Links invocations with completions, and renumbers a process that continues after an info.
   void pair_events();
+  // Simplifies composite keys, and splits [key value] pairs if they are requested or detected.
   void settle_keys(Keyed keyed);
+  // Fills `final_reads_`, and renames a Kafka assign that rewinds to "assign-from-beginning".
   void settle_final_operations();
+  // Appends "-with-rebalance" to the `f` of each poll or transaction that saw a rebalance.
   void name_rebalanced_operations();
+  // Records unused version and condition fields in `skipped_`, if the history has register writes.
   void skip_versions();
 
   std::string source_;

@@ -75,6 +75,7 @@ class HistoryBuilder {
  private:
   // Throws HistoryError.
   [[noreturn]] void refuse(std::int64_t line, std::string rule) const;
+  // Throws HistoryError for an index or time out of order, a negative process or an empty `f`.
   void check_order(const Event& event, std::int64_t line) const;
   void add_invocation(const Event& event, std::int64_t line, std::int64_t in_file);
   void add_completion(const Event& event, std::int64_t line, std::int64_t in_file);

@@ -42,8 +42,8 @@ struct JsonLinesHistory {
 // reason.
 JsonLinesHistory read_history_jsonl(std::string_view text, const std::string& source);
 
-// Estimates from its beginning how many operations a text with one event a line holds. It errs on
-// the high side, since memory that is never touched costs nothing.
+// Estimates from the first 64 KiB how many operations a text with one event a line holds; 0 for a
+// shorter text. It errs on the high side, since memory that is never touched costs nothing.
 std::size_t expected_operations(std::string_view text, char line_end);
 
 }  // namespace faultrig

@@ -24,10 +24,11 @@ std::string visible(std::string_view text);
 // Like `visible`, but also escapes line feeds and tabs, so that the result is one line.
 std::string visible_line(std::string_view text);
 
-// Removes the middle of a text that is longer than `most` bytes, since the cause of an error often
-// comes last: "abc... (9999800 bytes left out) ...xyz". It cuts between characters, and if possible
-// between words or items.
+// Cuts a text that `needs_shortening` to about `most` bytes. It removes the middle, since the cause
+// of an error often comes last: "abc... (9999800 bytes left out) ...xyz". It cuts between
+// characters, and if possible between words or items.
 std::string shortened(std::string_view text, std::size_t most);
+// Returns whether the text exceeds `most` by over 40 bytes, which a note about the cut may take.
 bool needs_shortening(std::string_view text, std::size_t most);
 
 // Escapes and shortens a text to one line of about `most` bytes at most, for a message or a table.

@@ -46,7 +46,7 @@ std::string timeline_label(const Operation& operation);
 // Returns whether a line looks like the row of a named process: `alice  |--write 1--|`.
 bool is_named_row(std::string_view line);
 
-// Returns the display width of a UTF-8 text.
+// Returns the number of code points in a UTF-8 text; even a wide character counts as one column.
 std::size_t columns_of(std::string_view text);
 
 // A parsed drawing: a history, how to check it, and the expected result.

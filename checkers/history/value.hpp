@@ -108,7 +108,7 @@ class Value {
   std::int64_t as_integer() const {
     return tag_ == Tag::integer ? held_.integer : integer_of_real();
   }
-  // Returns the double nearest to a real; infinite if it is out of range.
+  // Returns the double nearest to a real; infinite if it is out of range. Throws for Kind::integer.
   double as_real() const;
   // Returns a string, or the name of a keyword.
   const std::string& as_string() const {
@@ -182,6 +182,7 @@ class Value {
   }
   [[noreturn]] static void refuse_access();
   const ExactNumber* exact_number() const;
+  // Returns the value of a double such as 2.0 as an integer; nullopt for anything else.
   std::optional<std::int64_t> whole_real() const;
   std::int64_t integer_of_real() const;
 

@@ -114,9 +114,10 @@ class CompactValues {
   }
   Value list_value(std::span<const ValueCell> items) const;
 
+  // Returns how many cells the lists occupy, including one for each length.
   std::size_t list_cells() const { return list_cells_; }
   void reserve_list_cells(std::size_t count);
-  // Empties the table, but keeps the memory of its lists.
+  // Resets the table to the predefined constants, but keeps the memory of its lists.
   void clear();
 
  private:
@@ -130,6 +131,7 @@ class CompactValues {
   void grow_lists(std::size_t count);
   ValueCell add_constant(Value value, bool is_scalar);
   ValueCell add_large_integer(std::int64_t number);
+  // Interns a string or keyword, adding it if it is new, without using `recent_texts_`.
   ValueCell look_up_text(std::string_view text, bool is_keyword);
 
   std::vector<ValueCell> lists_;  // for each list its length, and then its items
@@ -152,6 +154,7 @@ class CellNumbers {
   std::uint32_t size() const { return count_; }
 
  private:
+  // Returns the cell's entry, creating it if necessary.
   std::uint32_t& find(ValueCell cell);
 
   // Both hold one more than the number, or 0 for a new cell.

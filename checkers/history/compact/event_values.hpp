@@ -30,14 +30,17 @@ class EventValues {
   }
 
  private:
+  // Only translates the cell, since `start_piece` has already copied all constants.
   ValueCell add_constant(ValueCell cell) const {
     return cell.is_small_integer() ? cell : constants_[cell.index()];
   }
   ValueCell add_list(ValueCell list);
   bool repeats_list(ValueCell cell, ValueCell known) const;
+  // Returns whether there are steps, and each is a read of nil or a write or append of a scalar.
   bool is_request(std::span<const ValueCell> steps) const;
   bool matches_request(std::span<const ValueCell> steps,
                        std::span<const CompactStep> request) const;
+  // Stores a read's result in `step`; a list is stored as a prefix of a shared list.
   void add_read(CompactStep& step, ValueCell read);
 
   CompactHistory& history_;

@@ -10,6 +10,7 @@ namespace faultrig {
 // Requests huge pages for a range that has not been touched yet. Does nothing for a short range.
 void prefer_large_pages(void* begin, std::size_t bytes);
 
+// Reserves capacity for `size` elements, and requests huge pages for the unused part.
 template <typename T>
 void reserve_large(std::vector<T>& array, std::size_t size) {
   array.reserve(size);

@@ -102,6 +102,7 @@ class GatheredFields {
   void gather(const Value& map, Part part);
   const Value* value_of(FieldKind kind) const { return slot(kind).value; }
   const FieldSlot& slot(FieldKind kind) const { return slots_[static_cast<std::size_t>(kind)]; }
+  // Returns whether the map has a field of this kind, even one whose value is nil.
   bool is_there(FieldKind kind) const { return is_there_[static_cast<std::size_t>(kind)]; }
   // Treats `late_answer` as the result, and not as the end time.
   void take_late_answer() { offer(*late_name_, *late_answer, {FieldKind::answer, 1}); }
@@ -118,6 +119,7 @@ class GatheredFields {
   bool is_refusal_denied = false;      // some field says that the outcome is unknown
 
  private:
+  // Records the field as unused, in ToldFields::rest.
   void leave(const std::string& name, const Value& value, bool may_matter);
   // Keeps the field if it outranks the current one of its kind. The loser counts as unused.
   void offer(const std::string& name, const Value& value, FieldMeaning meaning);
@@ -130,6 +132,7 @@ class GatheredFields {
   void take_outcome(const std::string& name, const Value& value, FieldMeaning meaning);
   void take_value(const std::string& name, const Value& value, FieldMeaning meaning);
   void take_answer(const std::string& name, const Value& value, FieldMeaning meaning);
+  // Files a non-nil field under its meaning, descending into a nested request or response.
   void take(const std::string& name, const Value& value, FieldMeaning meaning);
 
   FieldMeanings& meanings_;

@@ -10,8 +10,8 @@
 namespace faultrig {
 
 // Repairs an excerpt cut from a log, whose first completions have no invocations. It inserts those
-// at the start, adds a warning, and returns whether any were missing. It does nothing if no event
-// is an invocation. Cost: linear.
+// at the start, adds a warning, and returns whether it did. It does nothing if the first event is
+// an invocation, or if none is. Cost: linear.
 bool complete_excerpt(std::vector<ForeignEvent>& events, const std::string& source,
                       std::vector<std::string>& warnings);
 
@@ -24,8 +24,9 @@ bool complete_excerpt(std::vector<ForeignEvent>& events, const std::string& sour
 // stays unknown. Cost: linear.
 bool add_what_was_there(std::vector<ForeignEvent>& events, ProcessId process);
 
-// If no event is an invocation, puts one before each completion. That keeps the order within each
-// process, but invents an order in real time, so the check must not use one.
+// If no event is an invocation, and none lacks its `f` or a write's value, puts one before each
+// completion. That keeps the order within each process, but invents an order in real time, so the
+// check must not use one.
 void add_all_invocations(std::vector<ForeignEvent>& events);
 
 // Jepsen's RabbitMQ test records the dequeues of a drain between the drain's own two events. Such a

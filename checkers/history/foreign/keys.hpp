@@ -52,8 +52,8 @@ class KeyEvidence {
 
 // Moves the key out of the value. Returns false if the value is not a pair.
 bool split_key(Event& invocation);
-// Moves the key out of a completion's value. If that is not a pair, the completion gets the key of
-// its invocation.
+// Moves the key out of a completion's value. The completion gets the key of its invocation instead
+// if the value is not a pair, or if a fail or an info names another key.
 void give_key_of(const Event& invocation, Event& completion);
 
 // Splits the keys from the values of all events. `another_process` allocates a new process with the
@@ -62,8 +62,8 @@ void give_key_of(const Event& invocation, Event& completion);
 void split_keys(std::vector<ForeignEvent>& events, const std::string& source,
                 const std::function<ProcessId(ProcessId)>& another_process);
 
-// Simplifies composite keys, like {"key": 1, "table": "t"}, by dropping the parts that are the same
-// in all events. A single remaining part becomes the key, and with none there is no key.
+// Simplifies composite keys, like {"key": 1, "table": "t"}, by dropping the parts that never vary,
+// except one named "key". A single remaining part becomes the key, and with none there is no key.
 void settle_key_parts(std::vector<ForeignEvent>& events);
 
 }  // namespace faultrig

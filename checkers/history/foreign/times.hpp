@@ -35,8 +35,8 @@ struct ToldTime {
 
 // Parses a timestamp. Returns nullopt if the value is not one, or overflows 64 bits of nanoseconds.
 std::optional<ToldTime> time_from(const Value& value, TimeUnit unit = TimeUnit::unsaid);
-// Parses a date like "2024-05-01T10:00:00.25+02:00". The T may be a space, the point may be a
-// comma, and the zone may be missing.
+// Parses a date like "2024-05-01T10:00:00.25+02:00", or a time of day alone. The T may be a space,
+// the point may be a comma, and the zone may be missing.
 std::optional<Time> time_of_date(std::string_view text);
 
 // Returns the error message for a timestamp that cannot be parsed.

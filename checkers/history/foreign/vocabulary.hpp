@@ -44,7 +44,8 @@ struct FieldMeaning {
   TimeUnit unit = TimeUnit::unsaid;  // from a suffix of the name, as in start_ms
 };
 
-// Looks up a field name, ignoring case, `_`, `-` and spaces. The name may end in a unit of time.
+// Looks up a field name, ignoring case, `_`, `-` and a namespace before `/`. The name may end in a
+// unit of time.
 FieldMeaning meaning_of(std::string_view field);
 
 // A cache for `meaning_of`.

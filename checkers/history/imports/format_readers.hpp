@@ -19,7 +19,7 @@ RecordOptions record_options(const ReadOptions& options);
 // Builds the history from all maps that were added, and stores it and its metadata in `result`.
 void finish_maps(MapEvents& maps, const ReadOptions& options, AnyHistory& result);
 
-// Returns whether JSON lines are formatted exactly as faultrig writes them, including spaces.
+// Returns whether the first line begins exactly as faultrig's own do and has no named process.
 bool is_spelled_as_ours(std::string_view text);
 
 // Returns the warning for a text that ends inside its last event.

@@ -36,7 +36,7 @@ std::optional<JepsenLine> jepsen_line_in(std::string_view line);
 // misspelled `3 :invoked :write` or a truncated line.
 bool looks_like_operation(std::string_view line);
 
-// Returns the first line of a log that is an event; empty if there is none.
+// Returns the first line that is an event with a logger's prefix; empty if there is none.
 std::string_view first_logged_operation(std::string_view text);
 
 // Parses the history in a log. `source` names the text in errors. Throws HistoryError with the

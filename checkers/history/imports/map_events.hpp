@@ -45,6 +45,7 @@ class MapEvents {
     std::int64_t line;
   };
   void add_porcupine_event(const Value& event, bool is_return, std::int64_t line);
+  // Adds a Porcupine call and its return as one record; `return_line` is 0 if it never returned.
   void add_pair(PendingCall call, std::int64_t return_line);
 
   std::string source_;
@@ -66,7 +67,8 @@ class JsonMaps {
  public:
   explicit JsonMaps(std::string_view text) : text_(text) {}
 
-  // Returns the text of the next map, or an empty view at the end.
+  // Returns the text of the next map, or an empty view at the end. If something else comes next,
+  // returns its first character without advancing.
   std::string_view next() {
     skip_between();
     line = line_;

@@ -14,7 +14,6 @@
 // concurrent operations becomes several processes with the same name. If a record has one time and
 // a duration, that time may be its start or its end. If only one choice keeps every client
 // sequential, it is used; otherwise both must give the same verdict. Cost: O(n log n).
-// clients do things at once it is the other, else both must lead to one verdict. Cost: n log n.
 #pragma once
 
 #include <cstdint>
@@ -116,16 +115,21 @@ class OperationRecords {
   // Throws HistoryError if the record's end time is a text that cannot be parsed.
   void validate_end_time(const ToldFields& told, std::int64_t line) const;
   void resolve_times(Record& record) const;
+  // Adds one single-key operation of a split request, with the client and times of `record`.
   void add_etcd(const EtcdOperation& one, Record record);
   void add_etcd_request(const Value& input, const Value& output, Record record);
+  // Adds a whole etcd request or watch, and selects `etcd_checker`.
   void add_translated(Operation operation, Record record);
   // Switches to the model versioned-register if all records are gets and puts, with versions.
   void detect_versioned_register();
+  // Stores the record, and notes what it implies about the model and the initial value.
   void keep(Record record);
+  // Returns the records' intervals. With `are_ends`, an ambiguous timestamp is taken as the end.
   std::vector<TimedOperation> timed_operations(bool are_ends) const;
   // Decides whether the times that come with a duration are starts or ends. Returns true if that
   // remains ambiguous.
   bool choose_ends();
+  // Drops the records of etcd keys that have a lease, and adds a warning to `events`.
   void leave_out_leased(ForeignEvents& events);
 
   std::string source_;

@@ -48,7 +48,7 @@ std::vector<std::int64_t> lines_left_out(std::string_view text);
 std::string without_lines(std::string_view text, const std::vector<std::int64_t>& lines);
 
 // Marks the history so that any verdict is unknown, if one of these omission lines lies between its
-// events.
+// events. In a grow-only set, a violation stands unless omitted adds explain it.
 void doubt_what_was_left_out(const std::vector<std::int64_t>& lines, History& history);
 
 }  // namespace faultrig

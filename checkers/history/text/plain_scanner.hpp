@@ -82,6 +82,7 @@ class PlainScanner {
   bool list(Value& out, int depth);
   bool map(Value& out, int depth);
   bool word(std::string_view expected);
+  // Decodes the escape after a backslash and appends it to `out`.
   bool escaped(std::string& out);
   // Consumes printable ASCII up to the next quote or backslash.
   std::string_view plain_run() {
