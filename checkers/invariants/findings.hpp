@@ -99,6 +99,7 @@ class PropertyFindings {
     const Operation* first = nullptr;  // the first and last marked operations, by completion
     const Operation* last = nullptr;
   };
+  // Adds the marked operation to the group's counts by node and to its range of time.
   static void take(Group& group, const Mark& mark);
   static std::uint64_t marked_in(const Group& group);
   // Returns the summary of a group: "all 7 were acknowledged by n1 ...", or "3 of these 7 ...".

@@ -12,10 +12,10 @@
 // A queue is found empty by a dequeue that returned nil or failed with the error "empty" or
 // "exhausted" and no other word, and by a drain.
 //
-// Exact: each dequeue of unknown outcome may have taken one value and lost it on the way, and a
-// drain of unknown outcome any number, so only what is missing beyond that is lost for certain; the
-// rest is counted as possibly taken. An unknown enqueue may appear or not. In other words, invalid
-// says that no choice of what the unknown operations did explains the rest.
+// Each dequeue of unknown outcome, whenever it began, may have taken one value, and such a drain
+// any number. Only what is missing beyond that is lost; the rest counts as possibly taken. An
+// unknown enqueue may appear or not. So invalid means that no choice of outcomes for the unknown
+// operations explains the history.
 //
 // Cost: linear in operations and drained values, and a sort by value.
 #pragma once

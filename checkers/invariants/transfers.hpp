@@ -24,13 +24,16 @@ class Ledger {
   void note_read(const Value& balances);
   // Records the invocation of a transfer {from, to, amount}, which may take effect from now on.
   void note_sent(const Value& transfer);
+  // Makes a sent transfer certain if it is ok, and cancels it if it failed; an info stays possible.
   void note_outcome(const Value& transfer, Outcome outcome, bool is_declined);
 
   bool has_initial_balances() const { return initial_.has_value(); }
   // Returns whether the bank may have acknowledged and ignored transfers without funds, as some do.
-  // That is ruled out if it has declined a transfer, or funds were never short.
+  // That is ruled out if it has declined a transfer, or no source could have fallen below 20 times
+  // the largest amount so far.
   bool may_have_ignored_some() const { return may_have_lacked_funds_ && !has_declined_; }
-  // Returns why the transfers cannot have led to these balances; empty if they can. Requires
+  // Returns why the transfers cannot have led to these balances; empty if they can, even if only
+  // with all directions reversed, accounts counted from 1, or amounts multiplied by 100. Requires
   // initial balances.
   std::string contradiction(const Value& balances) const;
   // Returns whether these balances are possible only if every transfer went in the opposite
