@@ -27,7 +27,9 @@ class ConfigurationSet {
   std::size_t peak_bytes() const { return peak_bytes_; }
 
  private:
+  // Returns the slot that holds the configuration, or the free one where it would be inserted.
   std::size_t place_of(const std::uint64_t* words) const;
+  // Doubles the table, or returns false if that would exceed the memory limit.
   bool grow();
 
   std::size_t words_;

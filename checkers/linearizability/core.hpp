@@ -126,6 +126,7 @@ class CoreShrinker {
     return model_.remembers_only_last_write() || model_.is_pure(command) || model_.element(command);
   }
 
+  // Returns `numbers` without the droppable ones of `dropped` and whatever depends on them.
   std::vector<std::uint32_t> without(const std::vector<std::uint32_t>& numbers,
                                      std::span<const std::uint32_t> dropped) {
     std::vector<bool> kept(intervals_.size(), false);
@@ -172,7 +173,8 @@ class CoreShrinker {
     return is_over;
   }
 
-  // Different chunks often leave the same part, and each pass repeats parts of the one before.
+  // Like `fails`, but remembers small subsets that did not fail, since shrinking often repeats
+  // them.
   bool fails_if_new(const std::vector<std::uint32_t>& numbers) {
     constexpr std::size_t longest_remembered = 256;
     if (numbers.size() > longest_remembered) return fails(numbers);
@@ -203,6 +205,7 @@ class CoreShrinker {
     return decide(model_, selected(intervals_, numbers), limits);
   }
 
+  // Returns whether these intervals are proved not linearizable; false if the budget runs out.
   bool fails(std::span<const std::uint32_t> numbers) {
     if (is_over()) return false;
     const Decision decision = decide_part(numbers, limits_.after(steps_, max_steps_));

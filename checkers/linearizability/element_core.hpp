@@ -139,6 +139,7 @@ class ElementCoreShrinker {
     return is_over;
   }
 
+  // Removes the reads and `contains` operations that the violation does not need.
   void drop_reads(ElementCore& core) {
     std::vector<std::size_t> looks;
     for (std::size_t i = 0; i < core.operations.size(); ++i) {
@@ -157,6 +158,7 @@ class ElementCoreShrinker {
     core.operations = with(kept);
   }
 
+  // Returns whether the operations are proved not linearizable; false if the budget runs out.
   bool fails(const std::vector<Operation>& operations, const Value& initial) {
     const std::unique_ptr<AnyModel> model = models_.make(models_.name, initial);
     std::vector<const Operation*> pointers;

@@ -61,6 +61,7 @@ class SlotCursor {
     }
     return at_ - before;
   }
+  // Moves to this index in `by_completion`. The caller must restore the matching `placed` bits.
   void move_to(std::size_t at) {
     while (at_ > at) {
       const std::uint32_t number = layout_.by_completion[--at_];

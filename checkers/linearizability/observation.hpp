@@ -63,6 +63,8 @@ class ObservationGraph {
     std::uint32_t other;
   };
   std::vector<Latest> latest_of(std::vector<std::uint32_t> mutations) const;
+  // Returns the last-invoked mutation in `latest` that completed before the observer began and
+  // wrote a value other than the one it saw.
   std::optional<Overwriter> overwriter_of(std::uint32_t observer,
                                           const std::vector<Latest>& latest) const;
   // Returns at most `limit` possible writers of what the observer saw: the certain ones and then
@@ -72,7 +74,10 @@ class ObservationGraph {
   std::uint32_t surely_not_author(std::uint32_t observer) const;
   // Returns every mutation that may be the last before the observer.
   std::vector<std::uint32_t> possible_predecessors(std::uint32_t observer) const;
+  // Returns the writers that a subset must keep along with the observer.
   std::vector<std::uint32_t> needed_by(std::uint32_t observer) const;
+  // Returns an observer that no write explains, with its value's writer and the overwriter if they
+  // exist; empty for any other operation.
   std::vector<std::uint32_t> contradiction_of(std::uint32_t observer) const;
   std::vector<std::uint32_t> closure_of(std::vector<std::uint32_t> numbers) const;
 

@@ -76,21 +76,35 @@ class OrderRepair {
   std::uint64_t random_below(std::uint64_t bound);
   Moment begin_of(std::uint32_t interval) const;
   Moment end_of(std::uint32_t interval) const;
+  // Returns the index of the part's first entry at or after `moment`.
   static std::size_t first_at(const Part& part, Moment moment);
+  // Returns the index of the access among the entries of its part.
   std::size_t index_of(std::uint32_t access) const;
+  // Returns the part's value before entry `index`, ignoring the access `without`.
   std::uint32_t value_before(const Part& part, std::size_t index, std::uint32_t without);
 
+  // Adds the access to `wrong_` or removes it, given that its part holds `found`.
   void check_read(std::uint32_t access, std::uint32_t found);
+  // Calls `check_read` on the entries from `index` through the next write after it.
   void recheck_reads(const Part& part, std::size_t index);
   void move(std::uint32_t interval, Moment to);
 
+  // Merges into `changes_` how the access's cost varies over the range, and returns its cost at
+  // `from`.
   std::int64_t add_changes(std::uint32_t access, Moment from, Moment until);
   Choice best_moment(std::uint32_t interval, Moment from, Moment until);
+  // Moves the interval to its cheapest moment; an unknown one stays, moves near `reader` or is
+  // dropped.
   void improve(std::uint32_t interval, std::uint32_t reader);
+  // Picks a random unknown write of the reader's part that began in time, as an access; or `none`.
   std::uint32_t some_unknown_write(const Access& reader);
+  // Picks a random writer of the value that the access read, as an interval; `none` if it finds
+  // none.
   std::uint32_t some_writer(std::uint32_t read);
+  // Picks a random access, to any part, of an operation near this access in its part.
   std::uint32_t neighbour_of(std::uint32_t access);
   void randomize_around(std::uint32_t interval);
+  // Makes one attempt to fix a wrong read, and raises its weight if that fails.
   void repair(std::uint32_t read);
 
   std::size_t bytes() const;

@@ -120,6 +120,7 @@ class ProgramOrderSearch {
     const std::uint32_t at = get(process);
     return at < programs_[process].size() ? &programs_[process][at] : nullptr;
   }
+  // Returns the object's state after the step without applying it; nullopt if it is illegal.
   std::optional<ModelState> after(const Step& step) {
     ++steps_;
     return objects_[step.object].model->step(state(step.object), step.interval->command);
@@ -143,6 +144,7 @@ class ProgramOrderSearch {
       }
     }
   }
+  // Pushes a frame for the current configuration, with the processes whose next step is legal.
   void enter() {
     constexpr std::size_t words_a_step = 16;
     steps_ += words_.size() / words_a_step;

@@ -63,17 +63,27 @@ class ReadToReadSearch {
   };
 
   void go_to(std::uint32_t node);
+  // Collects the reads and transfers that the next link may use, and sets `deadline_`.
   void find_open();
   void add_unknown_transfers();
+  // Truncates `transfers_` to `most`, lowering `horizon_`. Returns true if none was dropped.
   bool keep_first_transfers(std::size_t most);
+  // Returns the bit set of the open transfers that completed before `moment`.
   std::uint32_t ended_before(std::int64_t moment) const;
+  // Returns the latest invocation among the read and the bit set `transfers`.
   std::int64_t last_begin(std::uint32_t transfers, std::uint32_t read) const;
+  // Returns whether real time allows these transfers and then the read to come next; ignores sums.
   bool is_link(std::uint32_t transfers, std::uint32_t read) const;
+  // Returns whether an equal transfer that ends earlier could replace one in the set.
   bool has_better_twin(std::uint32_t transfers, std::uint32_t read) const;
+  // Queues a node for expansion; it does not block.
   void wait(std::size_t layer, const Waiting& waiting);
+  // Places the transfers and then the read, and queues the resulting configuration if it is new.
   void link(const Waiting& from, std::uint32_t transfers, std::uint32_t read);
+  // Links the sets of transfers that lead from the balances with the hash `sum` to an open read.
   void link_all(const Waiting& from, std::uint64_t sum);
   void expand(const Waiting& from);
+  // Backs up to an earlier layer. Returns false once no layer has a node left.
   bool backtrack();
 
   std::vector<std::uint32_t> order_of(std::uint32_t node);

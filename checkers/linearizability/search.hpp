@@ -70,15 +70,19 @@ class Search {
 
   const Interval& certain(std::uint32_t number) const { return intervals_[certain_[number]]; }
   bool is_done() const { return cursor_.is_done(); }
+  // Returns the earliest completion of an unplaced operation.
   std::int64_t deadline() const { return certain(cursor_.due()).completed_at; }
   ModelState state() const { return static_cast<ModelState>(words_[0]); }
+  // Stores the frontier and `state` in the configuration's first word.
   void set_head(ModelState state) { words_[0] = ((cursor_.at() + 1) << 32) | state; }
   // Returns the certain operation in this slot if it may come next, or `none`.
   std::uint32_t open_in(std::uint32_t slot) const {
     const std::uint32_t number = cursor_.unplaced_in(slot, words_.data() + 1);
     return number == none || certain(number).invoked_at > deadline() ? none : number;
   }
+  // Returns whether an equal operation that ends earlier is tried instead of this one.
   bool has_better_twin(std::uint32_t number);
+  // Returns the entry of `first_to_end_` for this operation's command.
   std::uint32_t& first_like(std::uint32_t number) {
     return first_to_end_[kinds_.of[certain_[number]]];
   }
@@ -86,24 +90,32 @@ class Search {
   std::uint32_t open_of(std::uint32_t group) const;
 
   void find_longest_read();
+  // Returns the state after the interval without placing it; nullopt if it is illegal or pruned.
   std::optional<ModelState> step(const Interval& interval);
   void place(std::uint32_t number, ModelState after);
   void place_pure_operations();
   void go_to(std::uint32_t node);
 
   void want(ModelState state);
+  // Marks the states that some open operation needs; an unknown one is tried only to reach those.
   void note_wanted();
   bool is_wanted(ModelState state) const {
     return any_wanted_ || (state < wanted_.size() && wanted_[state] == wanted_stamp_);
   }
   void find_first_to_end();
   void collect_candidates();
+  // Places the candidate and the pure operations that then fit. `choice` is the penalty if it is
+  // not due.
   void apply(const Candidate& candidate, std::int32_t choice);
+  // Returns whether an open read can no longer be satisfied (search_pruning.hpp).
   bool is_hopeless();
   void skip_expired_unknown();
+  // Queues the current configuration as a child of `parent`, unless it is visited or a dead end.
   void enter(std::uint32_t parent);
   void expand(std::uint32_t node);
+  // Queues a child for each set of transfers that `transfer_hints_` suggests for an open read.
   void go_to_reads(std::uint32_t node, std::int32_t choice);
+  // Returns false, without undoing the earlier transfers, if the model rejects one.
   bool place_transfers(const TransferHints::TransferSet& way, std::int32_t choice);
 
   std::vector<std::uint32_t> order_of(std::uint32_t node) const;

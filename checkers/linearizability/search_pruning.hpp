@@ -48,6 +48,8 @@ class NeededValues {
   std::span<const Access> accesses_of(std::uint32_t interval) const {
     return std::span(accesses_).subspan(begin_[interval], begin_[interval + 1] - begin_[interval]);
   }
+  // Returns whether a certain write of the value begins between the two times, or an unknown one
+  // before `until`.
   bool is_written_later(const Access& seen, std::int64_t from, std::int64_t until) const;
 
   const AnyModel& model_;
@@ -92,6 +94,7 @@ class ReachableSums {
     std::int64_t amount;       // seen or added
     std::size_t begun_by_end;  // the number of intervals that begin before this one ends
   };
+  // Returns how many intervals were invoked at or before `moment`.
   std::size_t begun_by(std::int64_t moment) const;
 
   std::span<const Interval> intervals_;

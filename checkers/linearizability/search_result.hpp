@@ -47,7 +47,7 @@ struct SearchResult {
   std::size_t configurations = 0;    // the number visited
   std::size_t bytes = 0;             // at the peak
   std::vector<std::uint32_t> order;  // the longest linearization found, as indices of intervals
-  // The earliest completion that no order gets past; `never` if the history is linearizable.
+  // The earliest completion that no order tried gets past; `never` if the history is linearizable.
   std::int64_t stuck_at = Operation::never;
 };
 

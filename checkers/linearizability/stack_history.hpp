@@ -86,6 +86,7 @@ class StackBalance {
     std::vector<std::int64_t> pop_middles;
   };
 
+  // Sorts one value's lists, and computes each pop's `spare` from when the value's pushes began.
   static void settle(Account& account, std::vector<std::int64_t> pushes_begun);
 
   std::vector<Account> accounts_;  // by value

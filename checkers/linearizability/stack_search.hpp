@@ -113,6 +113,7 @@ class StackSearch {
   const Interval& certain(std::uint32_t number) const {
     return intervals_[history_.certain[number]];
   }
+  // Returns the earliest completion of an unplaced operation.
   std::int64_t deadline() const { return certain(cursor_.due()).completed_at; }
   std::uint32_t top() const { return static_cast<std::uint32_t>(words_[0]); }
   void set_top(std::uint32_t element) { words_[0] = ((cursor_.at() + 1) << 32) | element; }
@@ -126,10 +127,15 @@ class StackSearch {
   }
   // Returns the next unknown operation of a group if it may come next, or `none`.
   std::uint32_t open_of(std::uint32_t group) const;
+  // Returns the penalty for using the group's next unknown operation, which must be available.
   std::int32_t cost_of_next(std::uint32_t group) const;
+  // Returns the penalty for an unknown pop of the value; nullopt if certain pops need every copy.
   std::optional<std::int32_t> cost_of_taking(std::uint32_t value) const;
+  // Returns the penalty for an unknown push of the value.
   std::int32_t cost_of_pushing(std::uint32_t value) const;
+  // Returns StackBalance::surplus, adjusted for the unknown pushes and pops used so far.
   std::optional<std::int64_t> left_over(std::uint32_t value) const;
+  // Returns the index of the counter of unknown pops that took this value.
   std::size_t counter_of_taken(std::uint32_t value) const {
     return history_.unknown.size() + value;
   }
@@ -139,25 +145,39 @@ class StackSearch {
   std::uint64_t* counters() { return words_.data() + counter_words_; }
   // Returns whether the last operation placed was an unknown pop.
   bool is_popping() const { return count(counters_.fields.size() - 1) != 0; }
+  // Returns the entry of `first_to_end_` for this operation's kind and value.
   std::uint32_t& first_like(std::uint32_t number) {
     const StackHistory::Action& action = history_.actions[number];
     return first_to_end_[2 * action.value + (action.kind == Kind::pop ? 1 : 0)];
   }
 
+  // Creates the elements for the bottom sentinel and the initial contents.
   void fill(std::span<const std::uint32_t> initial);
   void go_to(std::uint32_t configuration);
+  // Updates the cursor and score for a certain operation, but neither the stack nor `placed_`.
   void place(std::uint32_t number);
   void place_empty_pops();
   bool can_pop_top();
+  // Places any possible empty pops, and queues the configuration unless it is visited or a dead
+  // end.
   void enter(Way way);
+  // Fills `open_` with each value's first push and first pop to end, among those that may come
+  // next.
   void find_open();
+  // Returns the pop in `open_` that returned the top value, or `none`.
   std::uint32_t pop_of_top() const;
+  // Returns whether the pop may take the top without any alternative being tried.
   bool is_due_at_once(std::uint32_t pop) const;
 
+  // Continues configuration `from` with a certain push, replaying the known pops of its element.
   void push(std::uint32_t from, std::uint32_t number);
+  // Finds or creates the element for the push just placed. It overwrites the configuration's top.
   std::uint32_t element_of(std::uint32_t push, bool& is_new);
+  // Pops the top of configuration `from` along each of its links; `none` means an unknown pop.
   void pop(std::uint32_t from, std::uint32_t number);
+  // Applies the pop `exit`, and queues the configuration whose top is the link's lower element.
   void leave(const Exit& exit, std::uint32_t link);
+  // If the pop `number` is due, places an unknown push of its value and then the pop.
   void pop_unknown_push(std::uint32_t from, std::uint32_t number);
   void expand(std::uint32_t configuration);
 

@@ -60,7 +60,9 @@ class GrowingReads {
     std::uint32_t earlier;  // the operation of the earlier stage
     std::uint32_t later;    // that of the later stage, which precedes `earlier` in real time
   };
+  // Returns the positions of the operations that have a stage, sorted by stage and then invocation.
   std::vector<std::uint32_t> in_stages(std::span<const std::uint32_t> stage) const;
+  // Returns the first pair in `order` that contradicts real time, if any.
   std::optional<Inversion> inversion(std::span<const std::uint32_t> order) const;
   FastVerdict refute(Inversion inversion, std::span<const std::uint32_t> stage,
                      std::span<const std::uint32_t> seen_by) const;

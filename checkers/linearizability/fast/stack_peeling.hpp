@@ -63,7 +63,10 @@ class GapCoverage {
   const GrowingSet& uncovered() const { return uncovered_; }
 
  private:
+  // Recomputes a node's minimum from its children.
   void pull(std::size_t node);
+  // Moves the gaps whose count is zero from the tree to `uncovered_`, and appends them to
+  // `uncovered`.
   void collect(std::vector<std::uint32_t>& uncovered);
 
   std::size_t leaves_;

@@ -37,6 +37,7 @@ class SlotSet {
     for (std::uint64_t word : words_) any |= word;
     return any == 0;
   }
+  // Returns whether the sets intersect.
   bool meets(const SlotSet& other) const {
     std::uint64_t any = 0;
     for (std::size_t i = 0; i < Words; ++i) any |= words_[i] & other.words_[i];

@@ -124,6 +124,7 @@ class Frontier {
   // absorbing it, while `is_placed` requires that it takes effect now.
   enum class Goal { has_a_place, is_placed };
 
+  // Returns whether the budget is exceeded or a stop was requested.
   bool is_over() const {
     return steps() > step_limit_ || bytes() > byte_limit_ || stop_.stop_requested();
   }
@@ -143,6 +144,8 @@ class Frontier {
   }
   bool is_worth_placing(const Place& from, const RegisterOperation& write) const;
   void settle(Place& place, bool after_write) const;
+  // Extends the worklist until the slot's operation meets `goal`, collecting the results in
+  // `next_`. A beam uses unknown mutations only as a last resort.
   void reach(Goal goal, std::uint32_t slot);
   void extend_worklist();
   void place_writes(const Place& from);
@@ -151,9 +154,13 @@ class Frontier {
   void place_one_of(const Place& from, const Slots& equal);
   void place_certain(const Place& from, std::uint32_t slot, bool is_seen);
   void place_unknown(const Place& from, std::uint32_t group, bool is_seen);
+  // Passes `place` to `arrive` if it `reaches` the goal, or else queues it if its value `is_seen`.
   void offer(const Place& from, Place place, std::uint32_t number, bool reaches, bool is_seen);
+  // Adds the configuration to `next_`. Returns false if it is dead or dominated.
   bool arrive(Place place);
+  // Returns whether a mutation that the configuration can still use may produce this state.
   bool can_come_to(const Place& place, ModelState state) const;
+  // Returns whether the configuration needs a read that nothing can satisfy any more.
   bool is_dead(const Place& place) const;
   void cut_to_beam();
 
@@ -463,7 +470,7 @@ template <std::size_t Words>
   }
 }
 
-// Places one of several mutations that have the same effect and are seen.
+// Places the first to complete of several mutations that have the same effect.
 template <std::size_t Words>
 void Frontier<Words>::place_one_of(const Place& from, const Slots& equal) {
   const std::uint32_t first = in_flight_.first_to_complete(equal);

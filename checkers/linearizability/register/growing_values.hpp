@@ -63,12 +63,14 @@ class GrowingValues {
     bool is_text;
     std::vector<ModelState> after;  // the cached next state, by state, or `not_cached`
   };
+  // Interns a list item, and returns its number as four raw bytes.
   std::string item_of(const Value& value);
   std::string encode(const Value& value);
   std::string_view text_of(ModelState state) const {
     const Prefix& beginning = states_[state];
     return std::string_view(texts_[beginning.from]).substr(0, beginning.length);
   }
+  // Returns the state after appending encoded bytes; `lost` if no observed value has that prefix.
   ModelState extend(ModelState state, std::string_view more);
 
   std::vector<std::string> texts_;  // the observed values: a letter for the type, then the content

@@ -155,12 +155,14 @@ class InFlight {
   };
 
   bool knows(ModelState state) const { return state < states_.size(); }
+  // Grows `states_`, if necessary, to have an entry for this state.
   void states_for(ModelState state) {
     if (!knows(state)) add_states(state);
   }
   [[gnu::noinline]] void add_states(ModelState state) {
     states_.resize(std::max<std::size_t>({state + 1, states_.size() * 2, 8}));
   }
+  // Calls `apply` on every set that indexes the slot's operation.
   template <typename Change>
   void change(std::uint32_t slot, Change apply) {
     const RegisterOperation& operation = operations_[slot];

@@ -34,6 +34,7 @@ struct RegisterOperation {
   std::int64_t completed_at = 0;  // Operation::never when unknown
 
   bool is_certain() const { return completed_at != Operation::never; }
+  // A cas from a value to itself does not count; see `is_look`.
   bool is_cas() const { return kind == Kind::cas && expected != desired; }
   bool is_append() const { return kind == Kind::append; }
   // Returns whether it mutates without reading, and so is legal in every state.
