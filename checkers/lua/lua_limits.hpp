@@ -54,7 +54,10 @@ class LuaLimits {
 
  private:
   static void* allocate(void* limits, void* block, std::size_t before, std::size_t wanted);
+  // The instruction hook, which charges for the instructions since its last call.
   static void count(lua_State* lua, lua_Debug* event);
+  // Returns whether the CPU time since the call's first such test exceeds 3 s plus 50 ns per
+  // allowed step.
   bool is_out_of_time();
 
   ScriptLimits limits_;

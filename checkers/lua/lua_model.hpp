@@ -47,6 +47,7 @@ class LuaModel : public AccumulatingModel {
   std::size_t bytes() const { return states_.bytes() + answers_.size() * 48; }
 
  private:
+  // Returns whether `false` is a plausible next state, and not the script's mistake for nil.
   bool may_be_false(ModelState state, const Command& command) const;
   // Calls a function of the script, and returns nullopt for nil. Throws ModelMismatch.
   std::optional<Value> call(const char* function, const std::vector<LuaScript::Argument>& with);

@@ -48,7 +48,9 @@ class LuaScript final : public UserScript {
   // Makes a call after `push` has pushed a function and `count` arguments.
   template <typename Push>
   Value call_pushed(const char* function, std::size_t count, Tables result, const Push& push);
+  // Compiles the script and runs its top level. Throws ScriptError.
   void load(const ScriptFile& file);
+  // Calls the function on the Lua stack under the limits, like lua_pcall. Throws ScriptError.
   void run(int arguments, int results);
   std::unique_ptr<State> state_;
 };

@@ -28,7 +28,7 @@ void push_lossless(lua_State* lua, const Value& value);
 
 // Converts the Lua value at a stack index, in JSON or lossless mode.
 Value value_at(lua_State* lua, int place, bool is_json);
-// Returns the string at a stack index; empty if there is none.
+// Returns the string at a stack index, converting a number in place; empty for any other type.
 std::string text_at(lua_State* lua, int place);
 
 // An integer beyond Lua's signed 64 bits, such as an unsigned id or a timestamp.
