@@ -57,6 +57,7 @@ class BankModel : public AccumulatingModel {
   };
   ModelState number_of(State state);
   ModelState state_showing(const Value::Map& balances);
+  // Returns the account's entry, padding the state with zeros if necessary.
   static std::int64_t& balance_in(State& state, std::uint32_t account);
   Value balances_of(ModelState state) const;
 

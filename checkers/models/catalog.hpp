@@ -25,8 +25,8 @@ std::vector<std::string> models_with(const std::set<std::string>& operations);
 // Returns whether the name refers to a model in a script, such as my_model.lua.
 inline bool is_script_name(std::string_view name) { return has_file_ending(name, ".lua"); }
 
-// Returns the catalog's spelling of a name or alias (cas_register -> cas-register). Throws
-// std::invalid_argument, with a list of the known models, if there is no such model.
+// Returns the catalog's spelling of a name or alias (cas_register -> cas-register), or a script's
+// name unchanged. Throws std::invalid_argument, with a list of the known models, for anything else.
 std::string canonical_model_name(std::string_view name);
 
 }  // namespace faultrig

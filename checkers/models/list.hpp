@@ -1,7 +1,8 @@
 // A list that only grows: append v; read -> the whole list.
 //
-// A read shows everything that was appended before it, so only reads can be dropped from a
-// counterexample.
+// A read shows everything that was appended before it, so an append can be dropped from a
+// counterexample only if its value is also removed from the reads
+// (linearizability/element_core.hpp).
 #pragma once
 
 #include <optional>
@@ -35,6 +36,7 @@ class ListModel : public AccumulatingModel {
   std::size_t bytes() const { return values_.bytes() + states_.bytes(); }
 
  private:
+  // Formats a state for messages: "[1, 2]".
   std::string words_of(ModelState state) const;
 
   ValueTable values_;

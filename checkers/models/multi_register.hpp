@@ -37,7 +37,7 @@ class MultiRegisterModel : public AccumulatingModel {
   // Returns a message about the responses that do not match their requests, or an empty string if
   // all match. Call it after compiling all operations.
   std::string complaint() const;
-  // Returns one part for each register.
+  // Returns one part for each interned number; only those of keys are ever accessed.
   ObjectParts parts() const;
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const;
   std::int64_t part_in(ModelState state, std::uint32_t part) const {
@@ -57,6 +57,7 @@ class MultiRegisterModel : public AccumulatingModel {
     bool writes;
   };
   std::vector<Access> accesses_of(const Operation& operation);
+  // Returns whether an ok response lists the request's steps. Records a mismatch for `complaint`.
   bool is_answered(const Operation& operation, const Value& request);
   std::uint32_t value_in(const SequenceTable::Sequence& registers, std::uint32_t key) const;
 

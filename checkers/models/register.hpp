@@ -50,6 +50,7 @@ class CasRegisterModel {
   std::size_t bytes() const { return values_.bytes(); }
 
  protected:
+  // Interns a value. Nil maps to the initial state, even as the argument of a write or cas.
   ModelState number_of(const Value& value);
 
  private:

@@ -39,6 +39,7 @@ class SequenceTable {
   struct Hash {
     std::size_t operator()(const Sequence& sequence) const;
   };
+  // Returns the state that `change` turns this one into, cached by `step`, `state` and `item`.
   template <typename Change>
   ModelState after(Step step, ModelState state, std::uint32_t item, Change change);
 

@@ -46,6 +46,7 @@ class SetModel : public AccumulatingModel {
 
  private:
   ModelState state_of(const Value& items);
+  // Formats a state for messages: "{1, 2}".
   std::string words_of(ModelState state) const;
 
   ValueTable values_;
