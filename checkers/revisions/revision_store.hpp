@@ -78,9 +78,13 @@ class RevisionStore {
                                    std::vector<KeyChange>& changes);
   std::optional<Mismatch> compare_range(const Step& step) const;
   void revoke(const Request& request, std::vector<KeyChange>& changes);
+  // Sets or deletes a key, and records that in the undo log and in `changes`.
   void change(KeyId key, const std::optional<StoredValue>& after, std::vector<KeyChange>& changes);
+  // Sets or deletes a key without recording it.
   void assign(KeyId key, const std::optional<StoredValue>& value);
+  // Adds a value to the key counts, leases and fingerprint (`sign` 1), or removes it (-1).
   void account_for(KeyId key, const StoredValue& stored, int sign);
+  // Returns how many existing keys sort before `end`.
   std::int64_t keys_below(KeyId end) const;
 
   const RevisionHistory& history_;
