@@ -170,11 +170,18 @@ class RuleJudge {
   void index_rule(std::size_t rule);
   std::string format_time(Time at) const;
   void take(const NodeEvent& event, const RuleUse& concerned);
+  // Returns the name of the ordered stream that the event is in; empty if all events are ordered.
   std::string log_of(const NodeEvent& event) const;
+  // Returns a field, or null. "node" gives the event's node, and text like "4" becomes a number.
   const Value* field_of(const NodeEvent& event, const std::string& name);
+  // Returns a field as a number; null if it is missing or not numeric.
   const Value* number_of(const NodeEvent& event, const std::string& name);
+  // Puts the named fields in `found_`. Returns false at the first one that is missing.
   bool find_keys(const NodeEvent& event, const std::vector<std::string>& names);
+  // Returns whether the event has all that the rule needs. Fills `found_`, and on failure `lack_`.
   bool has_fields(const Rule& rule, const NodeEvent& event, bool is_subject);
+  // Counts an event as unchecked, or marks its node's log as incomplete if it could only satisfy
+  // the rule.
   void skip(RuleState& followed, const std::string& node, const std::string& event, Time at,
             bool is_subject, std::string_view why);
   Value::List keys() const;  // returns a copy of the keys that find_keys() found
@@ -183,11 +190,17 @@ class RuleJudge {
   // Checks an event of a `one`, `grows` or `never_falls` rule against the earlier ones.
   void compare(RuleState& followed, const NodeEvent& event);
   void report_conflict(RuleState& followed, const Occurrence& before, const Occurrence& now);
+  // Records that the node logged a prerequisite of an `after` rule, under the current keys.
   void note_other(RuleState& followed, const NodeEvent& event);
+  // Runs a Lua rule on the event, or its final check if `event` is null. `end` dates any violation.
   void call_script(RuleState& followed, const NodeEvent* event, Time end);
+  // Returns whether the rule has Rule::others, but no node logged any of them.
   static bool lacks_others(const RuleState& followed);
+  // Returns whether an unchecked rule is due to missing events or fields, not to timing or a script
+  // error.
   bool lacks_events(const RuleState& followed) const;
   std::string why_not_checked(const RuleState& followed) const;
+  // Returns the nodes whose logs have gaps, or unreadable events of Rule::others.
   std::set<std::string> incomplete_logs(const RuleState& followed) const;
   // Reports a violation that rests on the absence of an event. It is certain only if all logs are
   // complete.
@@ -196,6 +209,7 @@ class RuleJudge {
   std::string missing_quorum(const Rule& rule, const Occurrence& event,
                              const std::set<std::string>& heard) const;
   void check_prerequisites(RuleState& followed, const PendingEvent& waiting);
+  // Checks the `after` events in `just_now` once time has moved past them.
   void check_deferred(RuleState& followed, Time now);
 
   // These check `then` rules.
@@ -210,6 +224,7 @@ class RuleJudge {
   void check_never_passes(RuleState& followed, const NodeEvent& event, bool is_subject);
   void check_ceiling(RuleState& followed, Ceiling& ceiling);
 
+  // Records a violation in `broken_`, after which the rule is no longer checked.
   void report(RuleState& followed, const std::string& node, Time at, std::string what);
 
   Context context_;

@@ -14,6 +14,7 @@ namespace faultrig::rule_words {
 // The length in bytes beyond which messages shorten a name or value.
 inline constexpr std::size_t longest_shown = 60;
 
+// Formats a value, escaped and shortened; a string gets no quotes.
 std::string of(const Value& value);
 // Formats a time: "3.420 s".
 std::string of(Time at);
