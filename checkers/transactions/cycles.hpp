@@ -91,9 +91,9 @@ struct CycleSearchResult {
 CycleSearchResult find_cycle(const CyclicSubgraph& tangle, const ForbiddenCycles& limits,
                              const std::vector<bool>& only_reads, std::uint64_t& steps);
 
-// Returns the shortest cycle of each kind that exists, in the order G0, G1c, G-single,
-// G-nonadjacent, G2. It prefers cycles without session and real-time edges, and then those without
-// real-time edges.
+// Returns the shortest cycle of each kind that it finds within the budget, in the order G0, G1c,
+// G-single, G-nonadjacent, G2. It prefers cycles without session and real-time edges, and then
+// those without real-time edges.
 //
 // Idea: each kind is a small automaton over edges. Its cycles are the paths from the first state to
 // the last in the product of the graph and the automaton. Cost: a breadth-first search from every

@@ -70,6 +70,7 @@ class EventGraph {
   }
 
  private:
+  // Returns whether a transaction's snapshot and commit are separate events under this rule.
   static bool splits(CycleRule rule) {
     return rule == CycleRule::nonadjacent_rw || rule == CycleRule::after_read;
   }
@@ -80,6 +81,7 @@ class EventGraph {
            (is_prefix_ && kind == Dependency::write_write);
   }
 
+  // Builds the adjacency arrays of the edges, reversed if `is_back`.
   static void fill(std::uint32_t count,
                    const std::vector<std::pair<std::uint32_t, std::uint32_t>>& edges, bool is_back,
                    std::vector<std::uint32_t>& begin, std::vector<std::uint32_t>& ends) {
@@ -134,6 +136,7 @@ class EventReach {
   static constexpr std::uint32_t no_lane = ~std::uint32_t{0};
 
   void compute_vector_clocks(const EventGraph& events);
+  // Computes for each event the bit set of the sources that reach it.
   void set_bits(const EventGraph& events);
 
   bool is_ready_ = false;

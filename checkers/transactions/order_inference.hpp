@@ -54,7 +54,8 @@ struct ViewRule {
   // A client's earlier transactions count as seen.
   bool has_sessions;
 };
-// Returns the variant for a level that satisfies `is_view`, and that of read atomic for any other.
+// Returns the variant for a level that satisfies `is_atomic_view_level`, and that of read atomic
+// for any other. Only strong-session-read-atomic gets `has_sessions`.
 constexpr ViewRule view_rule_of(IsolationLevel level) {
   return {is_monotonic_view(level), level == IsolationLevel::strong_session_read_atomic};
 }

@@ -67,8 +67,12 @@ class IncrementalTopologicalOrder {
     std::uint32_t owner;  // of the edge
   };
 
+  // Collects in `ahead_` what `to` reaches up to the position of `from`. Returns false if it
+  // reaches `from`, so that the new edge would close a cycle.
   bool search_forward(std::uint32_t from, std::uint32_t to, std::uint64_t& steps);
+  // Collects in `back_` the events at position `lowest` or later that reach `from`.
   void search_backward(std::uint32_t from, std::uint32_t lowest, std::uint64_t& steps);
+  // Moves the events of `back_` before those of `ahead_`, reusing their positions.
   void reorder();
   void collect_owners(std::uint32_t visit, std::uint32_t owner);
 

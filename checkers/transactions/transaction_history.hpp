@@ -149,6 +149,7 @@ struct TransactionHistory {
     if (later >= accesses.size() || accesses[later].version >= initial) return;
     __builtin_prefetch(&versions[accesses[later].version].writer);
   }
+  // Returns false only if reads of the key contradict each other; its order may still be unknown.
   bool has_order(std::uint32_t key) const { return keys[key].other_reader == none; }
   bool has_failed(std::uint32_t transaction) const {
     return intervals[transaction].outcome == Outcome::fail;
@@ -160,15 +161,16 @@ namespace transaction_numbers {
 inline constexpr std::uint32_t none = TransactionHistory::none;
 }
 
-// Returns whether the operations are transactions: lists of reads, writes and appends.
+// Returns whether some operations are transactions, and no other kind of request shares their `f`.
 bool has_transactions(std::span<const Operation> operations);
 // Returns whether any transaction appends to a list.
 bool has_appends(std::span<const Operation> operations);
 
-// Returns `lists` if any transaction appends or reads a list, and otherwise `registers`.
+// Returns `lists` if the first update is an append, and `registers` if it is a write. Without
+// updates, returns `lists` only if some read returned a list.
 TransactionHistory::Kind kind_of(std::span<const Operation> operations);
 // Returns whether there are operations of other names among the transactions, such as `trim`.
-// Malformed transactions do not count.
+// Malformed transactions, failed operations and those whose request is nil or a list do not count.
 bool has_non_transactions(std::span<const Operation> operations);
 
 // Returns whether the history seems to be an excerpt: its first event has a far higher index than

@@ -49,8 +49,11 @@ class VersionOrders {
   std::uint32_t position_of(std::uint32_t version) const { return position_[version]; }
 
  private:
+  // Returns whether the version has a single, committed writer.
   bool counts(std::uint32_t version) const;
+  // Appends the key's known order to `chain_`, and fills in `position_` and `shown_` for it.
   void add_list(std::uint32_t key);
+  // Fills `open_` and `open_begin_` with the versions that no read orders.
   void count_open();
 
   const TransactionHistory& history_;

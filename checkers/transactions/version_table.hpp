@@ -57,6 +57,7 @@ class VersionTable {
     std::uint32_t place, tag;
   };
   static Hash hash_of(std::uint32_t key, const Value& value);
+  // Returns the slot that holds the version, or the free one where it would be inserted.
   std::size_t slot_of(std::uint32_t key, const Value& value, Hash hash) const;
   void resize(std::size_t slots);
 
