@@ -22,8 +22,9 @@ struct ImpliedChecker {
 // Returns the checker that fits the test's workload and the names of the operations.
 ImpliedChecker implied_checker(const AnyHistory& read, const JepsenTest& test);
 
-// Returns the strongest isolation level that the test names, if any. Adds the test's other
-// consistency models to `skipped`, unless that level implies them.
+// Returns the strongest isolation level that the test names, if any, preferring the earlier of two
+// incomparable ones. Adds the test's other consistency models to `skipped`, unless that level
+// implies them.
 std::optional<IsolationLevel> implied_isolation(const JepsenTest& test, SkippedInput& skipped);
 
 // Gives final reads the input "final", which checkers of eventual consistency look for. Jepsen's

@@ -47,7 +47,8 @@ struct Rung {
 // If all causal models are unknown for the same reason, they share one entry, "causal".
 std::vector<Rung> climb_ladder(const History& history, std::string_view model, const Value& initial,
                                const CheckBudget& budget);
-// Returns the consistency models that hold and are not implied by another that holds.
+// Returns the consistency models that hold and are not implied by another that holds. `rungs` must
+// list the strongest first, as `climb_ladder` does.
 std::vector<std::string> strongest_of(const std::vector<Rung>& rungs);
 
 }  // namespace faultrig
