@@ -23,14 +23,15 @@ namespace faultrig {
 void apply_check_limit(const std::string& text, CheckBudget& budget);
 // Returns the limit's size in bytes, or 0 if it has none. Throws UsageError.
 std::size_t memory_in_check_limit(const std::string& text);
-// Returns that size, or by default most of the host's available memory.
+// Returns that size, or by default 90 % of the host's available memory.
 std::size_t memory_for_reading(const std::string& text);
 
 // Describes an external limit on this process's memory, such as "the 190 MiB that `ulimit -v`
-// leaves this process". Returns an empty string if there is none.
+// allows this process". Returns an empty string if there is none.
 std::string memory_limited_outside();
 
-// The real-time deadline of a check. It starts at construction, less the time already `spent`.
+// The real-time deadline of a check: 95 % of the time limit from construction, less the time
+// already `spent`.
 class CheckClock {
  public:
   // `limit` has the syntax above, and may be empty. Throws UsageError.

@@ -135,6 +135,7 @@ struct DoctorFlags {
   std::string runs_folder = "runs";
 };
 
+// Implements `faultrig run`, as each function below implements the subcommand of its name.
 ExitCode run_command(const RunFlags& flags);
 ExitCode check_command(const CheckFlags& flags);
 ExitCode selftest_command(const SelftestFlags& flags);

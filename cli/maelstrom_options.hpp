@@ -22,8 +22,8 @@ void understand_maelstrom(RunFlags& flags);
 // equivalent. Options that the plan already sets are kept.
 void translate_maelstrom_workload(RunPlan& plan);
 
-// Returns faultrig's replacement for a flag of `maelstrom test`, or an empty string for other
-// flags.
+// Returns a hint that says what to use in place of a flag of `maelstrom test`, or an empty string
+// for other flags.
 std::string flag_for(const std::string& maelstrom_flag);
 
 // Fills in the workload, nodes, clients, rate, latency and faults of the Gossip Glomers challenge

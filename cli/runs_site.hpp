@@ -14,7 +14,7 @@
 
 namespace faultrig {
 
-// Returns whether a process is still writing to the run folder and its report does not exist yet.
+// Guesses whether a run is in progress: it has no report yet, and its files changed recently.
 bool is_running(const std::filesystem::path& run);
 
 // A cache of the summaries of the runs in a folder. A run is read again when it has changed. Cost:
@@ -26,9 +26,11 @@ class RunSummaries {
   std::vector<RunSummary> all();
   // Returns the folder of the named run, or an empty path if there is none.
   std::filesystem::path folder_of(const std::string& name) const;
+  // Returns the summary of a run, from the cache unless the run has changed or is in progress.
   RunSummary one(const std::filesystem::path& folder);
 
  private:
+  // Returns the run's name in URLs: that of its folder, or "searches:SEARCH:NUMBER".
   std::string name_of(const std::filesystem::path& folder) const;
 
   struct Known {
@@ -48,6 +50,7 @@ class RunsSite {
  private:
   live::WebResponse list(const live::UrlTarget& target);
   live::WebResponse compare(const live::UrlTarget& target);
+  // Serves the report, the live data or a text file of a run. `path` is what follows "/run/".
   live::WebResponse part_of_run(const std::string& path);
 
   std::filesystem::path runs_;

@@ -38,6 +38,7 @@ class SuiteDisplay {
  public:
   // `cells` is the number of cells that will run.
   SuiteDisplay(std::size_t cells, bool is_quiet);
+  // Counts a finished cell, and prints its line if it gets one.
   void ended(const CellResult& result);
   // Updates the progress line, at a limited rate. `longest` is the longest-running cell.
   void tick(std::size_t running, const std::string& longest);
@@ -45,6 +46,7 @@ class SuiteDisplay {
   void finish() const;
 
  private:
+  // Returns the text of the progress line, with an estimate of the time left.
   std::string counts(std::size_t running) const;
 
   std::size_t cells_;

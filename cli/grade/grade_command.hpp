@@ -53,6 +53,7 @@ struct LabFlags {
 ExitCode grade_command(const GradeFlags& flags);
 // The entry point of a worker process, which grades one submission for `grade_command`.
 ExitCode grade_worker_command(const GradeFlags& flags);
+// Validates a lab: grades its own solutions and compares the grades with solutions.toml.
 ExitCode lab_check_command(const LabFlags& flags);
 ExitCode lab_package_command(const LabFlags& flags);
 

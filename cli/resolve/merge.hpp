@@ -12,6 +12,7 @@ namespace faultrig {
 
 // Returns the plan file with the flags applied, before any defaults. Throws UsageError.
 RunPlan merged_plan(const RunFlags& flags);
+// Returns whether the plan comes from a --plan file or from flags alone.
 PlanSource source_of(const RunFlags& flags);
 
 // Returns the command line of one run with these flags, without its seed and output options.
