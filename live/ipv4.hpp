@@ -16,7 +16,7 @@ std::string to_string(Ipv4 address);
 std::optional<Ipv4> parse_ipv4(const std::string& text);
 
 sockaddr_in socket_address(Ipv4 address, std::uint16_t port);
-// Returns what connect(2) does.
+// Returns the result of connect(2). An invalid `ip` counts as 0.0.0.0.
 int connect_socket(int socket, const std::string& ip, std::uint16_t port);
 
 // Returns the source address that this host would use to reach `ip`, without sending anything.

@@ -76,8 +76,8 @@ std::optional<std::string> formed_value(const std::string& name, const std::stri
 // live/node/node_life.hpp.
 bool has_life(const TargetManifest& manifest);
 
-// Returns the file that exec would run, or an empty string. A name without a slash is looked up in
-// PATH.
+// Looks a name up in PATH, and returns an empty string if it is not there. A name with a slash is
+// returned unchecked.
 std::string find_program(const std::string& name);
 
 // Throws EnvironmentError when the program is missing or not executable, naming the manifest.

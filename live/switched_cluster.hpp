@@ -135,6 +135,7 @@ class SwitchedCluster : public LiveCluster,
     NetworkNamespace space;
     PortId port;
   };
+  // Returns an attached node or client host. Throws UsageError for any other name.
   const Machine& machine(const std::string& name) const;
 
   std::uint16_t port_of_nodes_;

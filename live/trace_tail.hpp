@@ -17,11 +17,12 @@ namespace faultrig::live {
 class TraceTail {
  public:
   TraceTail(NodeName node, std::filesystem::path file);
-  // Appends the events of the lines that were completed since the last call. A file that has shrunk
-  // is read from the start again.
+  // Appends the events of the lines that were completed since the last call; a large backlog takes
+  // several calls. A file that has shrunk is read from the start again.
   void read(std::vector<TraceEvent>& events);
 
  private:
+  // Parses the lines that `text` completes, and keeps the rest for the next call.
   void take(std::string_view text, std::vector<TraceEvent>& events);
 
   NodeName node_;

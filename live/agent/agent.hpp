@@ -15,7 +15,7 @@
 namespace faultrig::live {
 
 // Runs the agent and returns its exit code: 0 if it was asked to stop, 1 if it lost the control
-// process.
+// process, 255 after an error.
 int serve_agent(const AgentPlace& place, ClockState& clock, int in, int out,
                 std::chrono::milliseconds lease = agent_lease);
 

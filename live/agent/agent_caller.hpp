@@ -102,14 +102,20 @@ class AgentCaller {
 
  private:
   enum class Parting { ended, reset };  // why `serve` returned
+  // The thread's body: starts and serves the agent, again after each reset, and sets `failure_` at
+  // the end.
   void run();
   // Opens a stream, and publishes it in `stream_` while `body` runs.
   void in_stream(const std::function<void(AgentStream&)>& body);
+  // Sends `hello`, and stores the response for `wait_until_up`.
   void greet(AgentStream& stream);
+  // Forwards the requests of `begin` and polls between them, until shutdown or a reset.
   Parting serve(AgentStream& stream);
   AgentMessage exchange(AgentStream& stream, const AgentMessage& request,
                         std::chrono::milliseconds timeout);
+  // Polls until the local copies of the followed files are up to date, and updates `status_`.
   void ask_for_news(AgentStream& stream);
+  // Blocks until `condition` holds, or rethrows the error that has ended the thread.
   void wait_for(std::unique_lock<std::mutex>& lock, const std::function<bool()>& condition);
   // The next three are defined in agent_reset.cpp.
   //

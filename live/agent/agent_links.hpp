@@ -124,6 +124,7 @@ class AgentLinks final : public LinkControl {
   bool has_client(const std::string& from, const std::string& to) const {
     return from == client_ || to == client_;
   }
+  // Sends the rule's packet faults other than loss to the agent of `from`, if they have changed.
   void shape(const std::string& from, const std::string& to, const LinkRule& rule);
   // Calls `begin` for all nodes, then `meanwhile`, then `finish` for all nodes, even if some fail.
   // Throws the first error.

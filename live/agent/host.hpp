@@ -27,7 +27,9 @@ class AgentHost {
   void undo();
 
  private:
+  // Does the work of `handle`, but throws on errors.
   AgentMessage answer(const AgentMessage& request);
+  // Describes this host, and tests which faults it supports.
   HelloAnswer hello();
   SetUpAnswer set_up(const SetUpRequest& request);
   // Prepares clock faults, if `is_to_lie` asks for them. Returns why they are unsupported, or an
@@ -36,9 +38,12 @@ class AgentHost {
   void start(const StartRequest& request);
   void tell(const StartRequest& request);  // starts the program for a membership change
   AgentMessage told();                     // returns that program's status and last line
+  // Returns notes for the report about the node's clock or its systemd units.
   std::vector<std::string> remarks() const;
+  // Returns the node's status and the new parts of the requested files.
   NewsAnswer news(const NewsRequest& request);
   void make_durable();  // syncs the file system of the run's folder
+  // Reboots the host without syncing its disks. Throws EnvironmentError if that is not allowed.
   [[noreturn]] void power_off();
   void set_clock(const ClockSetting& setting);
   std::chrono::nanoseconds clock_offset();

@@ -35,6 +35,7 @@ class HostUnits {
   int pause();
   int resume();
   NodeStatus status();
+  // Returns a note for the report about each unit that restarted without a fault.
   std::vector<std::string> remarks(const std::string& node) const;
 
  private:

@@ -25,7 +25,7 @@ class LinkHost {
   void undo();
 
  private:
-  PacketFilter& filter();
+  PacketFilter& filter();  // throws EnvironmentError unless `set_up` has created it
   void set_link(const LinkRequest& request);
   void shape(const ShapeRequest& request);
   AgentMessage counters(const CountersRequest& request);

@@ -24,6 +24,7 @@ namespace faultrig::live {
 class NftRule {
  public:
   NftRule(const std::string& table, const std::string& chain);
+  // Matches packets of this transport protocol, such as IPPROTO_TCP.
   NftRule& protocol(std::uint8_t number);
   // These match if the IP or transport header has `value` at `offset`, in network byte order.
   NftRule& network_header(std::uint32_t offset, std::span<const std::byte> value);
@@ -36,7 +37,7 @@ class NftRule {
   // Also sends a copy along the route to `address`. The copy passes the output chains like any
   // packet.
   NftRule& duplicate_to(Ipv4 address);
-  NftRule& count(const std::string& counter);
+  NftRule& count(const std::string& counter);  // adds the packet to a named counter
   NftRule& accept();
   NftRule& drop();
   NftRule& jump(const std::string& chain);
@@ -45,11 +46,15 @@ class NftRule {
 
  private:
   friend class NftBatch;
+  // Begins an expression, and returns the position to pass to `close_expression`.
   std::size_t open_expression(const char* name);
   void close_expression(std::size_t data);
+  // Adds an expression that copies bytes of the packet's header `base` into register 1.
   void load(std::uint32_t base, std::uint32_t offset, std::size_t size);
-  void compare(std::span<const std::byte> value, std::uint32_t how = 0);  // NFT_CMP_EQ
+  // Adds a condition that compares register 1 with `value`, by default with NFT_CMP_EQ.
+  void compare(std::span<const std::byte> value, std::uint32_t how = 0);
   void fill_register(std::uint32_t value);
+  // Adds an action such as NF_DROP. `chain` is the target of a jump, and otherwise empty.
   NftRule& verdict(std::int32_t code, const std::string& chain);
   NetlinkMessage message_;
   std::size_t expressions_;

@@ -72,10 +72,11 @@ class PacketFilter {
   void set(FilterSide side, const std::string& name, LinkRule::Block block, Ratio loss = {});
   // Updates the addresses of the same peers and clients. Faults and counters carry over.
   void readdress(const FilterPlan& plan);
+  // Replaces the rules that duplicate the packets to a peer and assign them to the shaper's queues.
   void steer(const std::string& peer, const Steering& steering);
   // Returns a link's packet counts since the table was created. Peers have counters on both sides.
   LinkCounters counters(FilterSide side, const std::string& name);
-  void clear();
+  void clear();  // heals all links, and keeps the counters
 
   // Deletes a table, if it still exists.
   static void drop_table(const std::string& table);
@@ -84,6 +85,7 @@ class PacketFilter {
   static std::string obstacle(const std::string& table);
 
  private:
+  // Replaces all rules of a chain in one transaction.
   void change(const std::string& chain, std::vector<NftRule> rules);
   std::string chain_of(FilterSide side, const std::string& name) const;
   // Returns the rules for `chain` that implement `block`, with counters named after `link`.

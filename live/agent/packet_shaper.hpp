@@ -51,6 +51,7 @@ class PacketShaper {
     int device = 0;  // the index of the device that leads to the peer
     int number = 0;  // the peer's index
   };
+  // Returns the class id of a peer's queue, which is also the packet priority that selects it.
   std::uint32_t band(const Way& way, Lane lane) const;
   void make_lane(const Way& way, Lane lane, const LinkRule& rule);
   void remove_lane(const Way& way, Lane lane);

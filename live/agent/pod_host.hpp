@@ -57,7 +57,9 @@ class PodHost {
 
  private:
   SetUpAnswer set_up(const PodView& view);
+  // Starts the process that runs the manifest's ready, leader and position commands in the pod.
   void start_commands(const StartRequest& request);
+  // Returns the new output of the containers and of those commands, without a node status.
   NewsAnswer news(const NewsRequest& request);
   void undo();
 

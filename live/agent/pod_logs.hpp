@@ -31,7 +31,7 @@ class PodLogs {
  public:
   explicit PodLogs(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
-  bool exist() const;
+  bool exist() const;  // whether the pod's log folder is there
   // Lets `read` advance to the log file of this restart. The first call for a container starts at
   // that file, and at its end if `skips_past` is set.
   void allow(const std::string& container, std::int64_t restart, bool skips_past);

@@ -52,8 +52,12 @@ class PodProcesses {
     int pid;
     std::string groups;
   };
+  // Returns /proc/PID/cgroup with `_` as `-`, or an empty string for a process outside the pod.
   std::string groups_if_in_pod(const std::string& pid) const;
+  // Replaces `found` with the processes of the pod's containers, and tallies their states.
   ProcessCounts count(std::vector<Process>& found) const;
+  // Repeats SIGSTOP, or else SIGCONT, until it has taken effect on all processes or time is up.
+  // Returns the number on which it has.
   int signal_until_done(bool stops);
 
   std::string uid_;

@@ -28,10 +28,11 @@ class Transcriber {
   bool is_on() const { return now_ != nullptr; }
   Time now() const { return is_on() ? now_() : Time(); }
 
+  // Starts an empty list of requests for the operation that `process` invokes on `worker`.
   void begin(int worker, ProcessId process);
   // The requests of the worker's current operation; never null.
   Requests requests_of(int worker) const;
-  // Records the traffic of clients that use a `Wire`. Binary data is left out.
+  // Records the traffic of clients that use a `ClientConnection`. Binary requests are left out.
   void note_written(int worker, std::string_view bytes, const Secrets& secrets);
   void note_read(int worker, std::string_view bytes);
   // Ends that process's operation and returns its requests, as single lines without HTTP headers.

@@ -35,9 +35,12 @@ class CasResponses {
   Update begin(const Value& request);
   // Records that the server declined a compare-and-set with an error status, so 2xx means success.
   void note_refusal();
-  // Whether the body of a 2xx response has a form that is known to acknowledge. Values, IDs and
-  // times do not belong to the form; field names, Booleans, zeros, nulls and plain words do.
+  // Learns from the body of a 2xx response, and returns whether its form is known to acknowledge.
+  // Values, IDs and times do not belong to the form; field names, Booleans, zeros, nulls and plain
+  // words do.
   bool acknowledges(const Update& cas, const std::string& body);
+  // Completes an update. The key's value is then known if it was acknowledged and overlapped no
+  // other.
   void end(const Update& update, bool was_acknowledged);
 
  private:
@@ -47,6 +50,7 @@ class CasResponses {
     std::optional<Value> value;  // if it is certain
   };
 
+  // Whether no other update of the key has overlapped this one so far.
   bool is_undisturbed(const Update& update) const;
 
   std::mutex mutex_;

@@ -10,8 +10,8 @@ namespace faultrig::live {
 bool reports_errors(const std::string& text);
 // Matches plain text such as "Error: database is locked", or the page of an uncaught exception.
 bool is_error_text(const std::string& text);
-// Matches an envelope such as {"ok": false} or {"status": "error"}, unless it says that the request
-// had been done before.
+// Matches an envelope such as {"ok": false} or {"status": "error"}, unless `mentions_duplicate`
+// matches too, which is taken to mean that the request had been done before.
 bool reports_failure(const std::string& text);
 // Matches such an envelope if it names an outage. Any other may only mean that a key does not
 // exist.

@@ -1,5 +1,5 @@
-// Clients of etcd, version 3, by its JSON gateway: registers, a set, unique ids, transactions
-// of reads and writes, and the revisions and watches of the workload `watch`.
+// Clients of etcd, version 3, by its JSON gateway: registers, a set, unique ids, locks,
+// transactions, and the revisions and watches of the workload `watch`.
 //
 // Values are stored as JSON text, under faultrig/...; a read asks for a linearizable answer unless
 // `serializable = true`, which lets the node answer from what it has.

@@ -41,9 +41,12 @@ class HttpTemplate {
   HttpRequest request(const Value& body, const std::string& etag = "") const;
 
  private:
+  // Returns `text` in the syntax of substitute(), and records the placeholders and environment
+  // variables that it uses.
   std::string read_part(const ClientSettings& settings, const std::string& key,
                         std::string_view text);
   void read_headers(const ClientSettings& settings, const std::string& key);
+  // Sets the Authorization header from `authorization`, the token, or the user and password.
   void read_login(const ClientSettings& settings);
 
   HttpRequest parts_;  // with placeholders

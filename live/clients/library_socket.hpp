@@ -33,6 +33,7 @@ class LibrarySocket {
 
  private:
   void expect_open(int socket) const;
+  // Registers the socket with the event loop in place of the previous one, without waiting.
   void watch(int socket);
 
   boost::asio::posix::stream_descriptor waiting_;

@@ -1,7 +1,7 @@
 // Clients of MariaDB and MySQL, by libmariadb.
 //
-//   isolation = "read committed" | "repeatable read" | "serializable"   (of every transaction)
-//   user = "root"   password = ""   database = "test"
+// Options: `user` ("root"), `password`, `database` ("test"), and the `isolation` of every
+// transaction: "read uncommitted", "read committed", "repeatable read" or "serializable".
 #pragma once
 
 #include "live/clients/client_settings.hpp"

@@ -47,7 +47,8 @@ class ResponseClassifier {
  public:
   // Throws UsageError, with the location, if an override in the manifest is not a valid list.
   ResponseClassifier(OutcomeTable table, const Options& options);
-  // Classifies a response by the first of its codes that is known. Pass the most specific first.
+  // Classifies a response by the first of its codes that the manifest lists, or else by the first
+  // that the table does. Pass the most specific first.
   ResponseClass classify(std::initializer_list<std::string_view> codes) const;
 
  private:

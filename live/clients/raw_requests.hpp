@@ -26,10 +26,13 @@ Value with_numbers(const Value& value);
 // Builds the HTTP request that `body` describes. `common` has the headers of all requests. Throws
 // std::invalid_argument.
 HttpRequest raw_http_request(const Value& body, HttpRequest common);
+// Converts `answer` into the workload's response to the request `body`: its status, and its content
+// as `json` if it parses, else as `body`.
 Value raw_http_response(const Value& body, const HttpResponse& answer);
 
 // Returns the arguments in the body's list `redis`, or none if it has no such list.
 std::vector<std::string> raw_redis_command(const Value& body);
+// Wraps `reply` as the `value` of the workload's response to the request `body`.
 Value raw_redis_response(const Value& body, const Value& reply);
 
 // Each request is a transaction of its own. An error of the statement is ErrorCode::abort, unless

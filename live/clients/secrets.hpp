@@ -23,14 +23,16 @@ class Secrets {
   // Adds a secret, along with its URL-encoded and JSON-escaped forms.
   void add(const std::string& secret);
   void add_all_in(const Options& options);
+  // Returns the text with stars in place of every secret.
   std::string masked(std::string text) const;
   // Checkers compare the values of responses, so masking one by mistake could cause a false alarm.
   // A secret is therefore masked there only if it is too long to appear by chance, and no request
   // has contained it.
   void note_request(const Value& body);
   Value masked_response(const Value& body) const;
-  // Overwrites them in the packets of a pcapng file, if it exists. A long secret is also found
-  // where two packets share it, except for up to 15 bytes on either side. Throws EnvironmentError.
+  // Overwrites the secrets in the packets of a pcapng file, if it exists. A long secret is also
+  // found where two packets share it, except for up to 15 bytes on either side. If that fails,
+  // removes the file and throws EnvironmentError.
   void mask_capture(const std::filesystem::path& file) const;
 
  private:
@@ -40,7 +42,8 @@ class Secrets {
 
 // The value of the variable that the option `key` names. Throws UsageError if it is not set.
 std::string secret_variable(const Options& client, std::string_view key, const std::string& name);
-// A path in the options, which is relative to the manifest's folder. Empty if it is absent.
+// Returns the path in the option `key`, resolved against the manifest's folder, or an empty path if
+// the option is absent. Throws UsageError if the file cannot be read.
 std::filesystem::path client_file(const Options& client, std::string_view key,
                                   const std::filesystem::path& folder);
 // Reads a secret from the option `key`, or from the variable or file that `key`_env or `key`_file

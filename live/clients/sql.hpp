@@ -90,6 +90,7 @@ struct SqlAccess {
   SqlSessionMaker maker;
 };
 
+// Whether the workload is `append`, `txn`, `long_fork` or `predicate`, which use sql_forms.hpp.
 bool has_sql_transactions(std::string_view workload);
 
 // Returns a factory of clients that run the workload over these sessions. Throws UsageError for an

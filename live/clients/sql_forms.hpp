@@ -25,6 +25,7 @@ struct SqlLayout {
 
   std::vector<std::string> tables() const;
   std::string table_of(const Value& key) const;
+  // Returns the statements that create the tables and indexes if they are missing.
   std::vector<std::string> schema() const;
   // Returns statement `number` of a cycle that adds a column and an index on it, drops both, and
   // continues with the next table.
@@ -54,13 +55,15 @@ class SqlFormMix {
   // Picks a random form for the step. A read-only transaction gets none that takes locks, so that
   // it also works on a standby.
   SqlForm draw(const Value& access, bool is_read_only, Random& rng) const;
-  // Removes a form from the mix. Returns false if it was not in the mix or has no alternative.
+  // Removes a form from the mix, and replaces the last form of writes by "update-insert". Returns
+  // false if it was not in the mix or has no alternative.
   bool drop(const std::string& form);
 
  private:
   std::vector<std::string> names_;
 };
 
+// Whether `access` is a well-formed step of a transaction, such as ["append", key, value].
 bool is_sql_step(const Value& access);
 bool is_sql_read(const Value& access);
 bool takes_row_lock(const Value& access, const SqlForm& form);
@@ -82,7 +85,8 @@ class SqlStep {
   // Consumes the result of `statement` and advances. Throws `SqlRefusal` if the transaction must be
   // rolled back.
   void take(const SqlRows& rows);
-  // Returns whether the step expected this error and can continue.
+  // Moves on to the fallback statement if the step expected this duplicate key error, and returns
+  // whether it did.
   bool recovers_from(const SqlRefusal& error);
   // The access, with what it has read.
   const Value& result() const { return access_; }

@@ -1,4 +1,4 @@
-// The client's side of TLS, by OpenSSL: options and certificates. Wire does the I/O, with Asio.
+// The client's side of TLS, by OpenSSL: options and certificates. ClientConnection does the I/O.
 //
 // A server's certificate is verified after the handshake and before any application data is sent.
 // That lets one function serve our own connections and those of libpq, and accept any of a node's

@@ -24,7 +24,7 @@ class ClientConnection {
                    MissingTls missing_tls = MissingTls::stops_run);
   ~ClientConnection();
 
-  // Connects, unless it is connected there and the other side has not hung up meanwhile. Returns
+  // Connects, unless it has an open connection to that address with no unread input. Returns
   // whether the connection is new.
   boost::asio::awaitable<bool> connect(NodeAddress address);
   // The same in two steps, for protocols that begin in plain text.
@@ -39,7 +39,7 @@ class ClientConnection {
   bool has_plain_input() const;
 
   // Throws unless the server that has just closed the connection is still running. It opens another
-  // connection, sends no request, and leaves the wire closed.
+  // connection, sends no request, and closes that too.
   boost::asio::awaitable<void> expect_running_server();
 
   // Both close the connection after a TLS problem. They throw EnvironmentError if it should stop
@@ -57,9 +57,11 @@ class ClientConnection {
  private:
   struct TlsStream;
 
+  // Whether the connection can be reused: the server has not closed it, and no input is unread.
   bool is_alive();
   // Decrypted if there is TLS. Empty after an error.
   boost::asio::awaitable<std::string_view> receive(boost::system::error_code& error);
+  // Tries a TLS handshake on a new connection. Both that and the current one are closed afterwards.
   boost::asio::awaitable<bool> peer_speaks_tls();
 
   ClientContext place_;

@@ -49,9 +49,9 @@ struct ExecFilter {
 ExecFilter install_exec_filter();
 
 // The vDSO entry of a new program's auxiliary vector.
-struct AuxiliaryVector {        // the address of the kernel's vDSO
-  std::uint64_t vdso = 0;       // the stack address at which that value is stored
-  std::uint64_t vdso_slot = 0;  // where on the stack it says so
+struct AuxiliaryVector {
+  std::uint64_t vdso = 0;       // the address of the kernel's vDSO
+  std::uint64_t vdso_slot = 0;  // the stack address at which that value is stored
 };
 
 class ExecSupervisor {
@@ -77,16 +77,21 @@ class ExecSupervisor {
     pid_t thread = 0;
   };
   bool receive(Asked& asked);
+  // Traces the thread through its exec, gives the new program the clock, and detaches.
   void follow(Asked asked);
   // Maps the clock into the new program. Returns why that failed, or an empty string.
   std::string give_clock(Tracee& tracee, std::uint64_t descriptor);
+  // Completes the image at `start` with the shared page and the real vDSO's addresses, and points
+  // the auxiliary vector to it.
   bool fill_in(Tracee& tracee, std::uint64_t instruction, std::uint64_t start,
                std::uint64_t descriptor, const AuxiliaryVector& vector);
   int lend_clock(const Asked& asked);  // passes the clock's file; returns its descriptor there
-  // lets the exec proceed, or fails it with `error`
+  // Lets the exec proceed, or fails it with `error`.
   bool answer(const Asked& asked, int error = 0);
   pid_t process_of(pid_t thread) const;
+  // Installs the image's SIGSYS handler in the program, and unblocks that signal.
   bool become_handler(Tracee& tracee, std::uint64_t start);
+  // Records a program on the FollowPage, as one that uses the clock if `why_not` is empty.
   void count(const std::string& why_not);
 
   ExecFilter filter_;

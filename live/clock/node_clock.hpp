@@ -91,6 +91,7 @@ class NodeClock {
   void follow(const RunClock& run, std::chrono::nanoseconds since_boot);
   void enable_stalls() { page().stalls.is_enabled = 1; }
 
+  // Returns a fast clock to normal speed from that time on.
   void slow_down_at(std::int64_t host_time) { page().run.slow_down_at(host_time); }
   void set_stalls(const StallRule& rule);
   std::uint64_t stall_count() const;

@@ -16,11 +16,13 @@ struct RunClock {
 
   bool is_fast() const { return speed > 1; }  // or was, so that it differs from the host's
   std::int64_t slowed_at() const { return __atomic_load_n(&slowed, __ATOMIC_ACQUIRE); }
-  // `host_time` must lie far enough ahead that nobody has read the clock at that time yet.
+  // Returns the clock to normal speed from `host_time` on, which must lie far enough ahead that
+  // nobody has read the clock at that time yet.
   void slow_down_at(std::int64_t host_time) {
     __atomic_store_n(&slowed, host_time, __ATOMIC_RELEASE);
   }
 
+  // Converts a time on the host's monotonic clock to the run's.
   std::int64_t at(std::int64_t host_time) const {
     const std::int64_t end = slowed_at();
     return host_time + (speed - 1) * ((end != 0 && end < host_time ? end : host_time) - started);

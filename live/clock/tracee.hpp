@@ -49,7 +49,7 @@ class Tracee {
   bool read(std::uint64_t address, void* target, std::size_t size);
   bool write_word(std::uint64_t address, std::uint64_t value);
   bool is_64_bit() const;
-  std::uint64_t stack() const;
+  std::uint64_t stack() const;  // the stack pointer at which the thread stopped
   // Returns the address of the instruction that made the interrupted system call. It is meaningless
   // after a successful exec.
   std::uint64_t call_instruction() const;
@@ -62,6 +62,8 @@ class Tracee {
   void let_go();
 
  private:
+  // Returns the status of the thread's next stop, and reaps other children meanwhile. Throws
+  // TraceeGone.
   int wait();
   int run_to_stop(int request, int signal);
   void run_to_system_call_stop();

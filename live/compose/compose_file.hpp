@@ -45,6 +45,7 @@ struct ComposeConfig {
   std::set<std::string> unset;  // the variables that the files use and nobody has set
   std::string error;            // why Compose rejects the files; empty if it accepts them
 };
+// Runs `docker compose config` on the files.
 ComposeConfig compose_config(const ComposeProgram& program, const std::vector<std::string>& files);
 
 // Parses a compose file with the built-in reader. `file` is its absolute path. Variables are looked

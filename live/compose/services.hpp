@@ -114,8 +114,7 @@ struct ServiceNode {
 // The block x-faultrig.
 struct ComposeOptions {
   std::vector<std::string> ask;  // the services that clients use; if empty, chosen by probing
-  std::vector<std::string> workloads,
-      consistency_models;  // `consistency_models` are consistency models
+  std::vector<std::string> workloads, consistency_models;
   std::string leader_log;
   FailurePolicy failures;
   Options client;  // as [client] of a manifest: protocol, port, isolation ...
@@ -136,7 +135,7 @@ inline std::string normalized_project(const std::string& project) {
 struct Services {
   std::string file;  // absolute
   std::string project;
-  std::string reader;                // "Docker Compose 5.5.1", or the built-in one
+  std::string reader;                // "Docker Compose (version 5.5.1)", or the built-in one
   std::string override_file;         // empty if there is none
   std::vector<std::string> compose;  // runs Compose on these files; empty if it did not read them
   std::vector<ServicePlan> plans;

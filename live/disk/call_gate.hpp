@@ -32,7 +32,8 @@ class CallGate {
   // Blocks a sync for `delay`, and for as long as the power is failing.
   bool pass_sync(std::chrono::nanoseconds delay, const IsKilled& is_killed);
 
-  // Waits a few milliseconds for a sync, because most systems have unsynced data only during one.
+  // Holds all syncs from now on, and waits a few milliseconds for one, because most systems have
+  // unsynced data only during a sync.
   void begin_power_failure();
   void end_power_failure();
   bool is_power_failing();
@@ -43,7 +44,9 @@ class CallGate {
  private:
   using Lock = std::unique_lock<std::mutex>;
   using Clock = std::chrono::steady_clock;
+  // Blocks while `is_held` is true. Returns false if the caller is killed meanwhile.
   bool hold(Lock& lock, const std::function<bool()>& is_held, const IsKilled& is_killed);
+  // Whether a crash point has been reached and the time to wait for the kill has not run out.
   bool is_stalled() const;
 
   std::mutex mutex_;

@@ -33,7 +33,9 @@ class FileDamager {
   Sizes selected(const FileSelection& selection) const;
   DamagedFiles flip(const Sizes& files, std::uint64_t bits, Random& rng) const;
   DamagedFiles truncate(const Sizes& files, Random& rng) const;
+  // Reverts one random chunk that has changed since `remember`, if there is one.
   DamagedFiles restore(const Sizes& files, Random& rng) const;
+  // Saves the beginnings of the files, for the next `restore`.
   void remember(const Sizes& files, Random& rng);
 
   std::filesystem::path folder_;

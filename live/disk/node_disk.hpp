@@ -45,6 +45,7 @@ class NodeDisk {
   DamagedFiles damage_files(const FileDamage& damage);
 
  private:
+  // Sends a line to faultrig_disk, unless it is empty, and returns the line that comes back.
   std::string send_request(const std::string& request);
 
   NodeName node_;

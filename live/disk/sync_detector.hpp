@@ -42,6 +42,7 @@ class SyncDetector {
   void stop();
 
  private:
+  // Has the child process dirty the hidden file's page, and waits until it has.
   bool touch_page();
 
   pid_t child_ = -1;

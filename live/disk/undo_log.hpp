@@ -64,6 +64,7 @@ class UndoLog {
 
   // A sync covers only the changes that were made before it began.
   Sync begin_sync(int file, SyncScope scope);
+  // Makes the changes that the sync covers safe from power failures.
   void end_sync(const Sync& sync);
   void sync(int file, SyncScope scope) { end_sync(begin_sync(file, scope)); }
   void sync_all();
@@ -97,8 +98,10 @@ class UndoLog {
   bool record_change(DiskChange::Kind kind, int file, off_t offset, off_t end);
   EntryLocation location_of(int folder, const char* name) const;
   void add(Change change);
+  // Records that an fsync of the file now commits the journal, and with SyncScope::data an
+  // fdatasync too.
   void note_inode(ino_t file, SyncScope needed_by);
-  void forget_old();
+  void forget_old();  // treats the changes that are over 30 seconds old as durable
   void forget_all();
   static void restore_bytes(const Change& change, std::uint64_t offset, std::uint64_t length);
   void undo_contents(const PowerOutcome& outcome);

@@ -103,8 +103,12 @@ class Container {
   OutputStream attach(bool input = false) const;
 
  private:
+  // Builds a request for this container without sending it. `what` ends its path, and `verb` is for
+  // error messages.
   EngineRequest request(const std::string& verb, const std::string& method,
                         const std::string& what) const;
+  // Posts a change of state. If the engine refuses, returns false, or throws if the container is
+  // gone or `is_ready` says that its state allowed the change.
   bool change(const std::string& verb, const std::string& what,
               bool (*is_ready)(const ContainerState&)) const;
 

@@ -24,9 +24,11 @@ class HelperHost {
   AgentMessage handle(const AgentMessage& request);
 
  private:
+  // Does the work of `handle`, but throws on errors.
   AgentMessage answer(const AgentMessage& request);
-  HelloAnswer hello() const;
+  HelloAnswer hello() const;  // reports whether nftables works here
   SetUpAnswer set_up(const SetUpRequest& request);
+  // Returns the new parts of the requested files, without a node status.
   NewsAnswer news(const NewsRequest& request) const;
 
   std::filesystem::path folder_;

@@ -36,6 +36,7 @@ struct ImageBuild {
 std::string tag_of_build(const ImageBuild& build);
 // `purpose` is what follows "cannot" in an error.
 bool has_image(const EngineClient& engine, const std::string& image, const std::string& purpose);
+// Returns the exception for a failed image build, with the end of its log.
 EnvironmentError build_failure(const std::string& purpose, const std::string& why,
                                const std::string& log);
 // Builds the image, unless the engine has one from the same files, and returns its name. Throws

@@ -25,6 +25,7 @@ struct Launcher {
   std::string pid_namespace;  // "pid:[4026531836]"
   std::string host;
 };
+// Identifies `process` itself as a launcher.
 Launcher launcher_of(pid_t process);
 std::string to_label(const Launcher& launcher);
 std::optional<Launcher> launcher_from(std::string_view label);

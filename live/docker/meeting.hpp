@@ -32,9 +32,9 @@ std::string meet_client(std::uint16_t port, const std::string& word,
 std::string meet_helper(const NodeAddress& there, const std::string& word,
                         std::chrono::milliseconds timeout);
 
-// Returns the remote ports of the connections from `from` to the local `port`, including those
-// closed in the last minute. A proxy accepts connections even if they lead nowhere, so only this
-// side can tell whether one got through.
+// Returns the remote ports, in hexadecimal, of the connections from `from` to the local `port`,
+// including those closed in the last minute. A proxy accepts connections even if they lead nowhere,
+// so only this side can tell whether one got through.
 std::vector<std::string> arrivals(std::uint16_t port, Ipv4 from);
 // Like `arrivals`, but parses the given text of /proc/net/tcp or tcp6.
 std::vector<std::string> arrivals_in(std::string_view table, std::uint16_t port, Ipv4 from);

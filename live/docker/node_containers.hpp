@@ -115,7 +115,8 @@ class ContainerProcess {
   // Returns the number of processes in the container, not counting Docker's init; 0 if it has
   // ended.
   int count() const;
-  // The command lines of those processes, with spaces between the arguments.
+  // Returns the command lines of all its processes, the init included, with spaces between the
+  // arguments.
   std::vector<std::string> command_lines() const;
   // Returns the file of the mount namespace in which the engine resolves the sources of bind
   // mounts.

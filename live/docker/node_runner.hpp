@@ -42,10 +42,11 @@ class NodeRunner {
 
  private:
   bool is_up() const { return state_ == NodeState::running || state_ == NodeState::paused; }
-  int count() const;
+  int count() const;  // the number of its processes, without the init
   void kill_container();
+  // Waits until the container and its output have ended, and marks the node as exited.
   void note_end();
-  void expect_engine();  // asks the engine whether the container is still running
+  void expect_engine();  // calls `note_end` if the engine says that the container has stopped
 
   NodeName name_;
   std::filesystem::path log_;

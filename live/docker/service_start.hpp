@@ -40,7 +40,7 @@ class ServiceStart {
   void advance();
   // Returns the services that are not ready, each with a reason such as "it waits for db".
   std::vector<Connectivity::Broken> missing() const;
-  void end_jobs();
+  void end_jobs();  // kills the jobs that are still running
 
  private:
   struct Member {
@@ -58,7 +58,10 @@ class ServiceStart {
     std::string check_output = {};
     std::future<CommandResult> pending_check = {};  // the health check in progress
   };
+  // Updates a started member's health or completion, and restarts it if its service asks for that.
+  // Throws EnvironmentError if a job has failed for good.
   void poll_member(Member& member);
+  // Whether some service waits for this one to become healthy.
   bool is_awaited_healthy(const Member& member) const;
   static std::string last_output_of(const Member& job);
   void poll_health(Member& member);

@@ -24,7 +24,7 @@ class TellerContainers {
   void tell(const NodeName& node, ContainerPlan plan, const std::filesystem::path& folder,
             const std::string& agent = "");
   // Returns the last line of the node's latest container once that has succeeded, or nothing while
-  // it runs.
+  // it runs. Throws EnvironmentError if it has failed.
   std::optional<std::string> answer(const NodeName& node);
   // Kills the containers that are still running. Never throws.
   void end();

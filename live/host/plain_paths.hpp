@@ -48,11 +48,14 @@ class PlaceholderFiller {
   explicit PlaceholderFiller(const std::map<std::string, std::string>& values,
                              FormedValue formed = {}, bool uses_aliases = true);
 
-  // All throw UsageError for an unknown placeholder.
+  // Fills in a script or another text, with aliases. This and the functions below throw UsageError
+  // for an unknown placeholder.
   std::string text(const std::string& pattern) const;
+  // Fills in one argument, with real paths unless a placeholder comes after white space.
   std::string argument(const std::string& pattern) const;
   // Like `argument`, but a path with a colon gets its alias too, since the value may be a list.
   std::string variable(const std::string& pattern) const;
+  // Fills in a command: a script, as after `sh -c`, like `text`, and the rest like `argument`.
   std::vector<std::string> command(const std::vector<std::string>& patterns) const;
 
  private:

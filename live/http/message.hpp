@@ -16,7 +16,8 @@
 
 namespace faultrig::live {
 
-// Serializes a request and adds Content-Length. `headers` are names and values without line ends.
+// Serializes a request, and adds Content-Length for POST, PUT or a body. `headers` are names and
+// values without line ends.
 std::string http_request_text(std::string_view method, std::string_view target,
                               const std::vector<std::pair<std::string_view, std::string>>& headers,
                               std::string_view body);
@@ -71,8 +72,8 @@ class HttpAnswerReader {
 
  private:
   struct Parser;
-  void begin();
-  void read(bool only_header);
+  void begin();                 // replaces the parser with a new one, for the next response
+  void read(bool only_header);  // parses as much of `waiting_` as it can
 
   Limits limits_;
   bool has_body_;

@@ -52,7 +52,7 @@ class AgentPods {
   };
   PodFacts start(const std::string& host, const std::function<bool()>& is_cancelled);
   PodFacts await_running(const std::string& name, const std::function<bool()>& is_cancelled);
-  void upload(const PodFacts& pod);
+  void upload(const PodFacts& pod);  // copies faultrig_agent into the pod
 
   const AgentPodPlan plan_;
   const std::string program_;  // the bytes of faultrig_agent

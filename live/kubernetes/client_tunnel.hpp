@@ -26,6 +26,7 @@ class ClientTunnel final : private Port {
 
   const NetworkNamespace& space() const { return space_; }
   Ipv4 address() const { return address_; }
+  // Replaces the set of addresses that clients can reach.
   void allow(std::set<Ipv4> destinations);
   // Throws EnvironmentError if the tunnel has been lost.
   void check() const;

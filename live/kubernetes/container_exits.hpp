@@ -31,6 +31,7 @@ class ContainerExits {
   // `groups` are the control groups of the processes that we killed. Until `release`, the
   // supervisor regards the node as down and does not look for exits.
   void note_kill(const std::vector<std::string>& groups, Moment now);
+  // Resumes reporting exits and advancing the logs, which `note_kill` has suspended.
   void release(Moment now);
   bool is_held() const { return is_held_; }
   bool was_killed(const std::string& container_id) const;
@@ -40,6 +41,7 @@ class ContainerExits {
   bool has_pending() const { return !pending_.empty(); }
   // For each container, the last restart whose log may be read.
   const std::map<std::string, std::int64_t>& readable_logs() const { return logs_; }
+  // Returns how many exits seemed to be caused by a failed liveness probe.
   int probe_restarts() const { return probe_restarts_; }
 
  private:
@@ -47,6 +49,7 @@ class ContainerExits {
     std::string container;
     ContainerExit exit;
   };
+  // Removes the first pending exit if `show` has returned it.
   void finish_showing(Moment now);
 
   std::set<std::string> seen_;  // the ids of containers that have exited

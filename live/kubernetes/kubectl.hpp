@@ -48,10 +48,10 @@ struct Kubectl {
   std::vector<std::string> command(const std::vector<std::string>& arguments) const;
   // The API path of the namespace's pods.
   std::string pods_path() const;
-  // Throws the error of `failure` if the object, or an item of the list, is in another namespace.
+  // Throws EnvironmentError if the object, or an item of the list, is in another namespace.
   void expect_own_namespace(const Value& object, const std::string& action) const;
-  // Parses the output of a command that must succeed, and checks its namespace. Throws the error of
-  // `failure`.
+  // Runs a command that must succeed, parses its output and checks its namespace. Throws
+  // EnvironmentError.
   Value json(const std::vector<std::string>& arguments, const std::string& action) const;
   // Builds the exception for a failed command, with a remedy for the usual causes. `action` is a
   // phrase like "cannot list the pods", and `errors` is what kubectl printed.
@@ -73,7 +73,7 @@ class KubectlCall {
   // Returns the result, or nothing if the command is still running after `wait`. A command that
   // exceeds its timeout has failed.
   std::optional<KubectlResult> poll(std::chrono::milliseconds wait = {});
-  KubectlResult finish();
+  KubectlResult finish();  // waits until the command has ended or timed out
 
  private:
   Descriptor output_;

@@ -37,6 +37,8 @@ class PodActions {
 
  private:
   void request_deletion();
+  // Checks the deleted pod without blocking, and finishes the action or moves on to the next pod
+  // when that is due.
   void await_replacement();
   void finish(bool has_succeeded, std::string output);
 

@@ -44,12 +44,13 @@ class PodNode {
   // The caller fills in the view's links, and this function the rest.
   void reconcile(PodView view, const std::vector<std::string>& commands);
 
+  // Only stops regarding the node as killed, since it is kubelet that restarts the containers.
   void start() { exits_.release(std::chrono::steady_clock::now()); }
   int kill();
   int pause();
   int resume();
   NodeStatus status();
-  std::vector<std::string> remarks();  // never throws
+  std::vector<std::string> remarks();  // notes for the run's report; never throws
 
   LinkAgent links{[this] { return is_attached_ ? agent_.get() : nullptr; }};
   bool is_being_deleted = false;     // we have asked for it, and the watch may not know yet
@@ -58,8 +59,12 @@ class PodNode {
  private:
   void start_agent();
   void drop_agent();
+  // Whether the agent is up. A replacement agent that failed to start is discarded, to be tried
+  // again a few times.
   bool has_greeted();
+  // Sends a new agent the view, the active link faults and the manifest's commands.
   void attach(const PodView& view, const std::vector<std::string>& commands);
+  // Starts timing an outage for `remarks`, unless one is being timed already.
   void note_outage(const char* cause);
 
   const NodeName name_;

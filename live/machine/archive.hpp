@@ -36,10 +36,10 @@ class ArchiveWriter {
   // Adds the folders, files and links below `folder`, sorted by name. Other types, such as sockets
   // and pipes, are skipped.
   void add_tree(const std::filesystem::path& folder);
-  void finish();
+  void finish();  // writes the trailer that ends the archive
 
  private:
-  void begin(const ArchiveEntry& entry, std::uint64_t size);
+  void begin(const ArchiveEntry& entry, std::uint64_t size);  // writes an entry's header
   void write(std::string_view bytes);
   void pad();
 

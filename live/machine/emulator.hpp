@@ -94,7 +94,7 @@ class Emulator {
   bool wait_until_exited(std::chrono::milliseconds longest);
 
  private:
-  void end();
+  void end();     // kills QEMU if it is still running
   void resume();  // resumes from the saved state
   // Loads or saves `state`. `what` names the step in an error message.
   void migrate(const char* command, const Descriptor& state, const char* what);

@@ -1,4 +1,4 @@
-// Backend `machine`: runs all of `faultrig run` in one deterministic VM. There is no cluster on the
+// Backend `vm`: runs all of `faultrig run` in one deterministic VM. There is no cluster on the
 // host. The guest uses backend `local`, so a plan means the same on both backends.
 #pragma once
 
@@ -17,7 +17,7 @@ namespace faultrig::live {
 // The memory of a VM with a small image.
 inline constexpr int default_vm_memory_mb = 1024;
 
-// The plan's table [machine].
+// The plan's table [vm].
 struct VmOptions {
   int memory_mb = 0;  // if 0, it is derived from the size of the image
   // The real time after which a run is aborted. If 0, it is derived from the length of the run.
@@ -33,7 +33,8 @@ struct VmOptions {
 // Throws UsageError.
 VmOptions machine_options(const RunPlan& plan);
 
-// Returns why this backend does not support the capability, or an empty string if it does.
+// Inside the VM, returns why the capability is unsupported, as `local_cannot` does. On the host it
+// always returns an empty string.
 std::string machine_cannot(Capability capability);
 
 // Checks that this host has QEMU, the gate library and a source for the kernel.

@@ -10,7 +10,8 @@
 
 namespace faultrig::live {
 
-// Opens a log for appending, and creates it if need be. Throws EnvironmentError.
+// Opens a log for appending, and creates it if need be. An unfinished last line is marked as cut
+// off. Throws EnvironmentError.
 Descriptor open_log(const std::filesystem::path& log);
 
 class LogLimit {

@@ -64,7 +64,11 @@ class ChildProgram {
   std::optional<int> ended() const { return ended_; }
 
  private:
+  // Receives the exec filter's listener over the socket `child` and creates `supervisor_`, or
+  // counts the program as one without the clock.
   void begin_to_supervise(int child, const ClockFiles& clock);
+  // Supervises execs until the pipe `failure` reports the program's own. Returns its errno, or 0 if
+  // it succeeded.
   int await_exec(int failure);
   void note_end(pid_t who, int status);
 

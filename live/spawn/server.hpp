@@ -27,7 +27,8 @@ class SpawnServer {
   SpawnServer(const SpawnServer&) = delete;
   SpawnServer& operator=(const SpawnServer&) = delete;
 
-  // Returns when the program has been executed. Throws std::logic_error when the node runs already.
+  // Returns once the program's exec has succeeded. Throws EnvironmentError if the node is already
+  // running.
   void start(const NodeProgram& program);
   // Ends every process of the node and waits until all are reaped; returns how many there were.
   int kill(const std::string& node);

@@ -78,9 +78,10 @@ std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& fi
 // unless the plan uses all hosts of a hosts file and each host allows these units.
 void expect_allowed_units(const RunPlan& plan, const std::vector<std::string>& units);
 
-// Returns the proxy command for a host behind a jump host, or an empty string if it needs none. %h
-// and %p stand for the host and port. The command is the local `ssh`. It must never prompt, and
-// must survive a Ctrl-C meant for us, since we heal faults through it.
+// Returns the command that connects through `host.jump`, or without a jump host `host.proxy`, which
+// may be empty. %h and %p stand for the host and port. The command for a jump host is the local
+// `ssh`. It must never prompt, and must survive a Ctrl-C meant for us, since we heal faults through
+// it.
 std::string proxy_command(const SshHost& host);
 
 }  // namespace faultrig::live

@@ -51,7 +51,7 @@ class SshMachine {
   const NodeName& node() const { return deployment_.node; }
   const HelloAnswer& facts() const { return facts_; }
   const std::string& where() const { return agent_->where(); }
-  void begin_end() { agent_->begin_end(); }
+  void begin_end() { agent_->begin_end(); }  // starts the agent's shutdown without waiting
 
   // The functions below throw EnvironmentError if the agent refuses or the host is lost.
   void wait_until_up();
@@ -61,6 +61,7 @@ class SshMachine {
   // Sends `kill`, `pause` or `resume`, and returns the number of processes affected.
   int order(AgentVerb verb);
   NodeStatus status();
+  // Pauses the node and resets its host, unless that is still booting. Lost writes are not counted.
   PowerLoss power_off();
   // If the node was started while its host was booting, waits until the host is back.
   void await_started();
@@ -72,6 +73,7 @@ class SshMachine {
   void set_clock(const ClockSetting& setting);
   std::chrono::nanoseconds clock_offset();
 
+  // Appends the trace events that have arrived since the last call.
   void new_trace(std::vector<TraceEvent>& events);
   // Returns notes for the run's report, without the agent's own if the host is lost.
   std::vector<std::string> remarks();
@@ -80,8 +82,12 @@ class SshMachine {
 
  private:
   bool is_there();  // false while the host boots; restores its state once it is back
+  // Sets up the new agent after a reset, restores link and clock faults, and performs a deferred
+  // start.
   void come_back();
   void start_program();
+  // Returns the last clock setting, with the effect of its drift or freeze since then added to the
+  // offset.
   ClockSetting clock_now() const;
 
   Deployment deployment_;

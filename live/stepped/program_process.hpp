@@ -96,9 +96,9 @@ class ProgramProcess {
   // program needs, or, in a simulation, the nodes have exhausted their shared RLIMIT_NPROC. These
   // checks take at most 2 % of the time.
   void check_process_count();
-  // Returns how the program exited. If it is still running, kills it and reports `else_what`.
-  // Throws ProgramFailure, like `check_process_count`, if it exited because it ran out of
-  // processes.
+  // Returns how the program exited. If it is still running after three seconds, kills it and
+  // reports `else_what`. Throws ProgramFailure, like `check_process_count`, if it exited because it
+  // ran out of processes.
   ProgramExit how_it_ended(const char* else_what);
 
   pid_t pid() const { return pid_; }
@@ -111,14 +111,17 @@ class ProgramProcess {
   const std::string& stderr_tail() const { return stderr_tail_; }
 
  private:
+  // In a simulation, throws ProgramFailure if the nodes have exhausted their RLIMIT_NPROC.
   void check_process_limit();
   // Waits briefly until there is output or, with `wants_to_write`, room for input. Returns true if
   // there is something to read.
   bool await(bool wants_to_write);
   void check_timeouts();
-  // Waits for something to read; false when it was interrupted.
+  // Reads once from the program's output into `received_`, and returns false if nothing came.
+  // Throws ProgramFailure if the output is closed.
   bool listen();
   void drain_stderr();
+  // Returns `what` followed by the last line of standard error, or by a summary of a Go crash.
   std::string with_stderr_tail(const std::string& what);
   [[noreturn]] void fail(const ProgramExit& end);
 

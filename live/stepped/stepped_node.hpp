@@ -50,10 +50,14 @@ class SteppedNode final : public Node {
     std::vector<std::string> expected_output;
   };
 
+  // Prepares for the first step, which includes acquiring the twin. Throws ProgramFailure if the
+  // program has hung too often.
   void begin(const Start& start, NodeTime now);
   void send_input(ProgramProcess& process, std::string_view line, const Input& input);
+  // Reads the program's output up to the step's `done`, and appends its effects.
   void take_effects(Effects& effects);
   void let_twin_catch_up();
+  // Reads the twin's next line, and throws SteppedProtocolError unless it is the same text or JSON.
   void compare_with_twin(std::string_view line);
   void discard_processes();
 

@@ -35,6 +35,7 @@ class MessageStormDetector {
     std::int64_t timers = 0;  // how many have fired in this window
   };
 
+  // Counts a fired timer, and returns a result as `check_step` does.
   std::string after_timer(NodeTime now);
   void count_answers(const Input& input, const Effects& effects);
 

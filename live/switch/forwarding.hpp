@@ -112,23 +112,33 @@ class Forwarding {
 
   const Link& link(PortId from, PortId to) const { return links_.at(from).at(to); }
   void pass_to_all(PortId from, std::span<const std::byte> packet, Instant now);
+  // Sends a packet over one link, under that link's rule.
   void pass(PortId from, PortId to, std::span<std::byte> packet, Instant now);
+  // Drops, rejects or jams a packet, as the link's rule says.
   void block(PortId from, PortId to, std::span<const std::byte> packet);
   void retry_lost_syns(Instant now);
+  // Applies the rule's loss, delay and other packet faults to the link's packet number `number`.
   void apply_chance(PortId from, PortId to, std::span<std::byte> packet, std::uint64_t number,
                     Instant now);
+  // Decides whether reply loss drops this packet. The first loss silences its connection, and may
+  // reset both ends.
   bool loses_reply(PortId from, PortId to, std::span<const std::byte> packet,
                    const PacketFate& fate, Instant now);
+  // Returns when the packet is due, and adds it to the rate limiter's backlog.
   Instant release_time(Link& link, const PacketFate& fate, std::size_t bytes, Instant now) const;
   bool has_room(const Link& link, std::size_t bytes) const;
+  // Returns a copy of the packet for the caller to queue, and counts it as waiting on the link.
   Waiting hold(Link& link, PortId from, PortId to, std::span<const std::byte> packet);
-  void put_on_wire(Waiting waiting);
+  void put_on_wire(Waiting waiting);  // schedules its delivery at `due`
   void deliver(PortId from, PortId to, std::span<const std::byte> packet, bool duplicated,
                std::string_view comment);
+  // Removes and returns the link's delayed and jammed packets, in their order of delivery.
   std::vector<Waiting> take_off_wire(PortId from, PortId to);
+  // Discards these packets, and counts them as dropped by a cut.
   void cut_wire(Link& link, std::vector<Waiting> held);
+  // Records a packet in the capture, on its sender's interface.
   void see_sent(PortId from, std::span<const std::byte> packet, std::string comment);
-  std::string arrow(PortId from, PortId to) const;
+  std::string arrow(PortId from, PortId to) const;  // "n1->n2"
 
   std::uint64_t seed_;
   PacketOutput& output_;

@@ -36,17 +36,23 @@ class Relay {
   int copies() const { return copies_; }  // how often the text was sent since expect()
   int turns() const { return turns_; }    // turns since the text was sent
   bool has_injected() const { return has_injected_; }
-  void release();
+  void release();  // forwards the response that `hold_answer` has delayed
 
   int connections() const { return connections_; }  // how many the client has opened in total
 
  private:
   struct Link;
   boost::asio::awaitable<void> accept();
+  // Connects an accepted client to the server, and starts forwarding in both directions.
   boost::asio::awaitable<void> join(std::shared_ptr<Link> link);
+  // Forwards one direction of a connection until it ends.
   boost::asio::awaitable<void> pass(std::shared_ptr<Link> link, bool from_client);
+  // Counts turns and injects the fault when it is due. Returns false if the bytes are to be dropped
+  // and the connection closed.
   boost::asio::awaitable<bool> may_go(std::shared_ptr<Link> link, bool from_client,
                                       std::string_view bytes);
+  // Adds the occurrences of the watched text to `copies_`, even those that span two reads, and
+  // returns whether there was one.
   bool look_for_text(Link& link, std::string_view bytes);
 
   NodeAddress server_;

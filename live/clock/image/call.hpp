@@ -18,6 +18,7 @@ constexpr std::uint64_t own_signal = 1ull << 30;  // SIGSYS
 struct Call {
   long number;
   long arguments[6];
+  // Executes the call, and returns its result or a negative errno.
   long make() const {
     return system_call(number, arguments[0], arguments[1], arguments[2], arguments[3], arguments[4],
                        arguments[5]);
@@ -47,6 +48,7 @@ std::int64_t bounded_time(const timespec& time) {
   return time.tv_sec >= latest ? latest * second : in_nanoseconds(time);
 }
 
+// Reads a clock from the kernel, in nanoseconds, unaffected by clock faults and the run's speed.
 std::int64_t true_time(long clock) {
   timespec time{};
   system_call(SYS_clock_gettime, clock, as_long(&time), 0);

@@ -42,12 +42,14 @@ bool is_during_run(const timespec& time) {
   return is_valid(time) && time.tv_sec < start / second + year && in_nanoseconds(time) > start;
 }
 
+// Converts a file's time from the host's wall clock to the run's.
 timespec shown_file_time(const timespec& stored) {
   const faultrig::live::RunClock& run = clock_page.run;
   if (!is_during_run(stored)) return stored;
   return in_seconds(run.wall_at(in_nanoseconds(stored) - run.wall_at_start + run.started));
 }
 
+// Converts a file's time from the run's wall clock to the host's.
 timespec stored_file_time(const timespec& shown) {
   const faultrig::live::RunClock& run = clock_page.run;
   if (!is_during_run(shown)) return shown;

@@ -81,6 +81,8 @@ long set_fast_timer(Call call) {
   return result;
 }
 
+// This and the functions below emulate their system calls in a fast run, converting durations
+// between the run's clock and real time.
 long set_interval_timer(Call call) {
   if (!is_readable(call.arguments[1], sizeof(TimerSetting))) return call.make();
   TimerSetting setting = memory_at<const TimerSetting>(call.arguments[1]);

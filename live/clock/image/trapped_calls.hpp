@@ -59,6 +59,7 @@ __attribute__((noinline)) long wait_with_mask_and_size(Call& call, int place) {
   return make_with_timeout(call);
 }
 
+// Executes a call, with SIGSYS removed from its signal mask if it takes one.
 long make_without_own_signal(Call& call) {
   switch (call.number) {
     case SYS_rt_sigsuspend:
@@ -76,6 +77,8 @@ long make_without_own_signal(Call& call) {
   }
 }
 
+// Emulates rt_sigprocmask on `current`, the mask with which the thread resumes, but never blocks
+// SIGSYS.
 long change_mask(const Call& call, std::uint64_t& current) {
   const long how = call.arguments[0], given = call.arguments[1], old = call.arguments[2];
   if (call.arguments[3] != mask_size) return -EINVAL;

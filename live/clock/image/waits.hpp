@@ -71,7 +71,7 @@ class SavedSets {
   SavedSets(const SavedSets&) = delete;
   SavedSets& operator=(const SavedSets&) = delete;
 
-  // False if they could not be saved.
+  // Puts the saved sets back. Returns false if they could not be saved.
   bool restore() const {
     if (is_saved_) transfer(true);
     return is_saved_;
@@ -90,7 +90,7 @@ class SavedSets {
     }
     return true;
   }
-  // Only words that have been cleared are written back.
+  // Saves the sets, or with `is_back` restores those of their words that have been cleared.
   void transfer(bool is_back) const {
     for (long set = 0; set < sets; ++set) {
       const long address = call_.arguments[set + 1];
@@ -213,7 +213,7 @@ long wait_on_futex(Call& call) {
   }
 }
 
-// Any call may be passed; one without a timeout is simply made.
+// Executes any call, so that its timeout, if it has one, passes by the node's clock.
 long make_with_timeout(Call& call) {
   const long* const arguments = call.arguments;
   switch (call.number) {
