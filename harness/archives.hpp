@@ -28,7 +28,7 @@ class ArchiveBuilder {
 
   void add_file(const std::string& path, std::string_view content, unsigned mode = 0644);
   void add_folder(const std::string& path, unsigned mode);
-  void add_link(const std::string& path, const std::string& target);
+  void add_link(const std::string& path, const std::string& target);  // a symbolic link
   // Returns the bytes of the archive. Nothing can be added afterwards.
   std::string finish();
 

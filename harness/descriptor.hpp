@@ -23,7 +23,7 @@ class Descriptor {
 
   int get() const { return number_; }
   bool is_open() const { return number_ >= 0; }
-  int release() { return std::exchange(number_, -1); }
+  int release() { return std::exchange(number_, -1); }  // gives up ownership without closing
   void reset() {
     if (number_ >= 0) close(number_);
     number_ = -1;

@@ -57,6 +57,7 @@ class StoredFields {
       (*this)(name, member);
     }
   }
+  // Lists a field that is stored but not read back.
   template <typename T>
   void write_only(std::string_view name, const T& content) {
     if (!is_reading()) written_.emplace_back(name, to_stored(content));

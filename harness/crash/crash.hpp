@@ -33,8 +33,10 @@ struct CrashList {
   static constexpr std::size_t max_distinct = 20;
 
   std::vector<Crash> distinct;
-  std::int64_t omitted = 0;  // occurrences whose identity came after the list was full
+  std::int64_t omitted = 0;  // occurrences that did not fit in the list, or were evicted from it
 
+  // Counts a repeat, or inserts a new failure. In a full list, a likely programming error evicts
+  // the latest failure that is not one.
   void add(Crash crash);
 };
 

@@ -84,18 +84,28 @@ class CrashScanner {
   bool is_in_burst(const Candidate& candidate) const;
   // Whether the last report is recent enough that more lines may belong to it.
   bool is_unfinished() const;
+  // Strips the "| " margin of a Python exception group. Returns "" for its separators and for all
+  // members but the first.
   std::string_view without_group_margin(std::string_view line);
+  // These try to add the line to the last report, and return whether it belongs there.
   bool continue_report(std::string_view line);
   bool continue_python(std::string_view line);
   bool continue_go(std::string_view line);
+  // Handles a stack frame or the heading of a backtrace, and returns whether the line belongs to a
+  // report. A fatal signal's heading begins a report unless a recent fatal one explains it.
   bool take_frame(std::string_view line);
+  // These return whether the line began a report. Go's panic line is only remembered, until a
+  // "goroutine" line confirms it.
   bool start_report(std::string_view line);
   bool start_go_panic(std::string_view line);
   bool start_exception(std::string_view line);
+  // Handles the version line that Node.js prints as it dies, by marking the exception before it as
+  // fatal. Returns false if there is none.
   bool end_node_exception();
   // Begins a new report.
   void open(CrashReport::Runtime runtime, CrashReport::Severity severity, std::string_view message,
             Expect next);
+  // Appends to the last report's stack, unless that is full or the frame is the runtime's own.
   void add_frame(std::string_view frame);
 
   std::deque<CrashReport> reports_;

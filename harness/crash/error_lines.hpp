@@ -19,8 +19,8 @@ std::string line_signature(std::string_view line);
 // Whether a logger gave the line the level "error" or a higher one.
 bool has_error_level(std::string_view line);
 
-// The signature of the line that best explains why a process exited, or "" if none does. Lines
-// whose signatures are `routine` were also logged by a process that worked.
+// Returns the signature of the first line that looks like an error, or else of the last line, or ""
+// if there is none. It skips the `routine` signatures, which a working process also logged.
 std::string cause_of_exit(const std::vector<std::string>& last_lines,
                           const std::set<std::string>& routine);
 

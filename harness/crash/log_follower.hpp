@@ -31,7 +31,7 @@ class LogFollower {
   std::uint64_t skipped_bytes() const { return skipped_; }
 
  private:
-  void read_until(std::uint64_t limit, const Sink& sink);
+  void read_until(std::uint64_t limit, const Sink& sink);  // `limit` is an offset in the file
 
   std::filesystem::path file_;
   std::size_t max_line_length_;

@@ -33,7 +33,7 @@ std::string_view to_string(FaultFamily family);
 // Returns nullopt if no family has this name.
 std::optional<FaultFamily> fault_family_from(std::string_view word);
 // Returns the family's position in the healing order, lowest first, so that nodes restart only when
-// they can reach each other. Families without a rank come last.
+// they can reach each other.
 int heal_rank(FaultFamily family);
 
 // The part of the cluster that a fault acts on. Healing restores them in this order, so that nodes

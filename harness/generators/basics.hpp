@@ -33,8 +33,8 @@ template <typename State, typename Step>
 GeneratorPtr from_state(State state, Step step);
 
 // Like `from_state`, for a state that picks the worker itself and observes events. It needs:
-//   Offer next(const GeneratorContext&), which moves it on
-//   void see(const GeneratorEvent&)
+// - Offer next(const GeneratorContext&), which advances the state
+// - void see(const GeneratorEvent&)
 template <typename State>
 GeneratorPtr from_load(State state);
 

@@ -31,6 +31,8 @@ class ServiceSoFar {
   // Records that no client has a request to send. A system that was available still counts as
   // available, unless a request has been refused or has timed out since.
   void note_idle(Time now);
+  // Records that a request was refused or timed out. `note_idle` then has no effect until the next
+  // success.
   void note_failure() { is_failing_ = true; }
   // Records that a fault was injected. Only silences after the first fault can be outages.
   void disturb() { is_disturbed_ = true; }
@@ -74,7 +76,7 @@ struct RunFacts {
   bool has_rare_updates = false;  // if so, a successful read also counts as availability
   bool has_workers = false;       // services without a port, which may redo a request at any time
   std::size_t faults_started = 0;
-  bool is_checking_setup = false;  // random faults wait until that is over
+  bool is_checking_setup = false;  // random faults wait while this is true
 };
 
 // Returns the initial facts for a plan. Simulated runs do not track availability, because their

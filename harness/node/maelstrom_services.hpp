@@ -63,7 +63,10 @@ class MaelstromServices {
   };
   using Replicas = std::array<Stamped, 5>;
 
+  // Serves a seq-kv request from a random state that is no older than the client has seen. A
+  // request that would change that state runs on the newest one instead.
   Value::Map sequential(const std::string& client, const Value& request);
+  // Serves an lww-kv request on a random replica, after merging one random replica into another.
   Value::Map last_write_wins(const Value& request);
 
   Random random_;

@@ -139,6 +139,7 @@ class Effects {
   void send(NodeNumber from, NodeNumber to, std::shared_ptr<const NativeBody> body);
   void set_timer(TimerId timer, std::chrono::nanoseconds after);
   void cancel_timer(TimerId timer);
+  // Requests a write, which is not durable until its Persisted input arrives.
   void persist(DiskWrite write);
   void trace(std::string event, Value::Map fields);
   // Traces an event without allocating. `event` and the names must be string literals. Pass at most

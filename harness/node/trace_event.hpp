@@ -44,7 +44,7 @@ class TraceContinuity {
   };
   // Records the next event of a node, and returns whether it follows a gap or a restart.
   Place take(const TraceEvent& event);
-  // Returns true if the node's trace has no gaps, so that an event that is absent did not happen.
+  // Returns true if the node has a trace without gaps, so that an absent event did not happen.
   bool is_whole(const NodeName& node) const;
   std::vector<NodeName> with_gaps() const;
   std::uint64_t lines() const { return lines_; }

@@ -213,12 +213,14 @@ inline constexpr const char* guessed_term = "guessed_term";
 // Returns the value of a placeholder {NAME:FORM}, or nullopt if that name takes no format.
 using FormedValue =
     std::function<std::optional<std::string>(const std::string& name, const std::string& form)>;
-// Returns `text` with every {placeholder} replaced. {{ and }} stand for literal braces. Throws
-// UsageError for an unknown placeholder or an unmatched brace.
+// Returns `text` with every {placeholder} replaced. {{ and }} stand for literal braces, except in
+// text with unescaped JSON, whose braces are kept as they are. Throws UsageError for an unknown
+// placeholder or an unmatched brace.
 std::string substitute(std::string_view text, const std::map<std::string, std::string>& values,
                        const FormedValue& formed = nullptr);
 
-// Returns the request with `fill_in` applied to every string in it.
+// Returns the request with `fill_in` applied to its top-level string fields. Nested strings are
+// unchanged.
 Value filled_in(const Value& request,
                 const std::function<std::string(const std::string&)>& fill_in);
 

@@ -10,7 +10,8 @@ namespace faultrig {
 // These read `node.processes` and `node.files`.
 void read_processes(const TomlTable& node, TargetManifest& manifest);
 void read_files(const TomlTable& node, TargetManifest& manifest);
-// Reads a node's life cycle: `nodes`, `packages`, [setup], [ready], [roles], [logs] and [client].
+// Reads a node's life cycle: `nodes`, `packages`, `keep_data`, and tables such as [programs],
+// [setup], [ready], [bootstrap], [roles], [membership], [logs] and [client].
 void read_life(const TomlTable& root, TargetManifest& manifest);
 // Reads `node.units`. Call it after the node's commands have been read.
 void read_units(const Options& node, TargetManifest& manifest);

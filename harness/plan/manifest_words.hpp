@@ -12,7 +12,8 @@
 
 namespace faultrig {
 
-// Returns the names of the built-in placeholders. No option may have one of these names.
+// Returns the built-in placeholders whose names no option may have. `known_placeholders` has the
+// other built-in ones too.
 const std::vector<std::string>& placeholders();
 // Returns the built-in placeholders and the manifest's options, for `check_placeholders`.
 std::map<std::string, std::string> known_placeholders(const TargetManifest& manifest);
@@ -28,6 +29,7 @@ void check_placeholders(const Options& options, const char* name, const std::str
                         const std::map<std::string, std::string>& known);
 // Reads a string that must be present. `what` describes it in the error message.
 std::string required_text(const Options& options, const char* name, const char* what);
+// Reads a list of arguments, which is empty if absent. Placeholders are checked but not expanded.
 std::vector<std::string> read_command(const Options& options, const char* name,
                                       const TargetManifest& manifest);
 // Reads a regular expression, and checks that it compiles.

@@ -76,6 +76,7 @@ class Options {
 
  private:
   const Entry* find(std::string_view name) const;
+  // Returns the option's dotted name as messages show it, such as "run.nodes".
   std::string path_of(std::string_view name) const;
   UsageError wrong_kind(std::string_view name, std::string_view expected, const Value& value) const;
   std::string file_;

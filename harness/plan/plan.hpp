@@ -94,7 +94,8 @@ std::vector<std::string> fault_words(const RunPlan& plan);
 // plan's `first_node` is 0.
 std::string node_name(const RunPlan& plan, int place);
 
-// Returns whether the text is a valid name for a run folder: letters, digits, - and _.
+// Returns whether the text has only letters, digits, - and _, and at most 64 of them. It may be
+// empty.
 bool is_run_name(std::string_view text);
 
 // Where the target of a plan comes from.

@@ -27,6 +27,7 @@ struct TomlTable {
   // Returns a subtable, which is empty if it is absent. Throws UsageError if `name` is a plain
   // value or a list.
   const TomlTable& table(const std::string& name) const;
+  // Returns the tables [[name]], or none if absent. Throws UsageError if `name` is something else.
   const std::vector<TomlTable>& list(const std::string& name) const;
 };
 

@@ -50,7 +50,7 @@ class HistoryRecorder {
   std::int64_t info() const { return info_; }
 
  private:
-  void append(const std::string& line);
+  void append(const std::string& line);  // keeps a write error in `failure_`, without throwing
   void count(const Event& event);
 
   Store store_;

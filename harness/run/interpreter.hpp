@@ -131,7 +131,7 @@ class Interpreter {
   bool has_leader_hint() const { return has_leader_hint_; }
 
   const std::vector<std::string>& nodes() const { return options_.nodes; }
-  int in_flight() const;
+  int in_flight() const;  // includes an operation of the nemesis
 
  private:
   struct Worker {
@@ -144,20 +144,27 @@ class Interpreter {
     bool is_away = false;  // its last operation went to a leader in place of its own node
   };
   Worker& worker(WorkerId id);
+  // Starts or doubles the worker's backoff after a refusal. Any other completion resets it.
   void rest_if_refused(Worker& worker, const Completion& completion, Time now);
   // Returns the earliest time at which a backoff ends.
   std::optional<Time> next_to_wake(Time now) const;
+  // Returns a wait until `time` or the end of the next backoff, whichever is earlier.
   Command wait_until(std::optional<Time> time, Time now) const;
   // The result is valid until the next call.
   const GeneratorContext& context(Time now);
   // Updates `free_`, so that `context` need not recompute it.
   void note_free(WorkerId id, bool is_free);
+  // Takes the offered operation from the generator, assigns it a node and emits its invocation.
   Command start(OfferedOperation&& offered, Time now);
+  // Gives the worker its next process ID, and a new connection for its next request.
   void replace_process(WorkerId id);
   // Returns the node for the worker's next request. A change of node needs a new connection.
   std::string node_of(WorkerId id);
+  // Returns the leader that the worker is following, or else its own node. A worker that returns to
+  // its own node becomes a new process.
   std::string routed_node_of(WorkerId id);
   const std::string& own_node_of(WorkerId id) const;
+  // Records a completion in the availability so far (RunFacts::service), if that is tracked.
   void note_service(const Event& event);
   // Passes an event to the generator, and to `on_event_` if it is a client's.
   void publish(Invocation invocation, EventType type, const Value& value,

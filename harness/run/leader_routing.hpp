@@ -50,7 +50,7 @@ class LeaderRouting {
   // Counts the responses of presumed followers: nodes other than the last one to serve a request.
   struct FollowerAnswers {
     std::int64_t served = 0, refused = 0;
-    bool only_leader_serves() const;
+    bool only_leader_serves() const;  // true once refusals outnumber successes about ten to one
   };
 
   Routing mode_ = Routing::follow_hints;

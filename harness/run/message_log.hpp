@@ -70,6 +70,7 @@ class MessageLog {
     LoggedMessage* message = find(number);
     if (message != nullptr && !message->arrived) message->is_lost = true;
   }
+  // Adds a node's event, unless it happened after `until`.
   void mark(LoggedNodeEvent mark) {
     if (mark.at > until_) return;
     if (marks_.size() >= limit_) marks_.pop_front();

@@ -16,9 +16,9 @@ inline constexpr std::string_view cut_off_word = "cut off";
 std::string_view error_prefix(std::string_view error);
 // Returns why no response arrived, or nothing if the error is not a transport failure.
 std::optional<TransportFailure> transport_failure_of(std::string_view error);
-// Returns whether the node did no work for the client: nothing was sent, the connection broke, or
-// the node said that it cannot serve. Timeouts and responses such as "another value" are not
-// refusals.
+// Returns whether the node failed to serve the client: nothing was sent, the connection broke, or
+// the error code says that it cannot serve, which includes `crash`. The operation may still have
+// taken effect. Timeouts and responses such as "another value" are not refusals.
 bool is_refusal(std::string_view error);
 // Returns whether this is one of the errors with which Redis and SQL servers refuse all requests.
 bool is_unavailable_error(std::string_view error);

@@ -32,7 +32,8 @@ class RunWatch {
   bool slow_down();
   // Passes new trace events to the observers now.
   void look_at_trace();
-  // Checks now for nodes that have exited. Throws EnvironmentError.
+  // Checks now for nodes that have exited, and lets the supervisor restart them. Throws
+  // EnvironmentError.
   void look_at_processes() { poll_deaths(); }
   // Like `look`, but also returns a reason if an observer wants to end the main phase.
   Stop look_for_enough(const HistoryRecorder* history);
@@ -45,9 +46,13 @@ class RunWatch {
 
  private:
   void poll_trace();
+  // Records the new exits that no fault explains, and polls the supervisor.
   void poll_deaths();
+  // Measures the clock offsets if a clock fault has begun or ended, and at intervals during one.
   void poll_clocks();
+  // Sends a RunProgress to the observers, with the previous counts if `history` is null.
   void show_progress(const HistoryRecorder* history);
+  // Whether an active fault keeps the node down, or it is not a member of the cluster.
   bool is_held_down(const NodeName& node) const;
 
   RunParts& parts_;

@@ -69,11 +69,11 @@ ServiceRecord measure_service(std::span<const Operation> operations,
 inline constexpr std::string_view seconds_with_update = "seconds with an update";
 inline constexpr std::string_view seconds_with_answer = "seconds with an answer";
 
-// Returns whether the operation succeeded or got a definite negative response. A refusal such as
-// "no leader" does not count.
+// Returns whether the operation succeeded or the node responded with an error, even an indefinite
+// one. A refusal such as "no leader" does not count.
 bool is_answered(const Operation& operation);
 bool may_change_state(const Operation& operation, const ClientCodec& codec);
-bool has_updates(const ServiceRecord& service);
+bool has_updates(const ServiceRecord& service);  // whether any was sent, successful or not
 std::uint64_t updates_under_faults(const ServiceRecord& service);  // counts only successful ones
 
 Value to_value(const ServiceRecord& service);

@@ -45,7 +45,8 @@ class SetupCheck {
   // Records a client's event. Once `has_faults` is true, failures no longer count against the
   // setup.
   void see(const Event& event, bool has_faults);
-  // To be called a few times a second. Throws EnvironmentError if the backend does.
+  // Looks for workers that exit before the first fault. Call it a few times a second. Throws
+  // EnvironmentError if the backend does.
   void poll(Time now, bool has_faults);
   // Collects the errors that workers have logged. Call it before stopping the nodes, which causes
   // more.
@@ -56,7 +57,8 @@ class SetupCheck {
 
   // Whether each kind of request has worked, and a write was read back if the workload has reads.
   bool has_passed() const;
-  // Why it has not passed, and what to do; empty if it has.
+  // Returns advice if some kind of request has never succeeded or no write was read back, and
+  // otherwise "".
   std::string what_is_missing() const;
   // Returns whether random faults must still wait for the check.
   bool holds_faults(Time now) const;
@@ -90,11 +92,18 @@ class SetupCheck {
 
   void note_success(const Event& event, const Event& request);
   void note_failure(const Event& event, const Event& request, bool has_faults);
+  // Returns the event's value as `written_` holds it, which is [key, value] in the `cache`
+  // workload.
   Value as_written(const Event& event) const;
+  // Whether the read counts as having returned a write. In `cache` several reads in a row must
+  // match, and in `bank` the balances must have changed. Otherwise a list needs a written element,
+  // and any other value counts.
   bool shows_update(const Event& read);
   bool is_always_rejected(const Kind& kind) const;
+  // Whether the last rejection points to a mistake in the setup rather than to a slow start.
   bool is_evident(const Kind& kind) const;
   bool awaits_read_back() const { return kinds_.contains("read") && !has_read_back_; }
+  // These set the setup error that blames the request or the worker, unless there already is one.
   void reject_request(const Rejections& rejections);
   void reject_worker(const Worker& worker);
 

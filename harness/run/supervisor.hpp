@@ -74,7 +74,7 @@ class Supervisor final : public ForwardingCluster,
   // Returns whether a node is waiting to be restarted, or has not yet run for longer than it did in
   // its last failed start.
   bool is_restarting() const;
-  void stop_restarting() { restarts_ = false; }
+  void stop_restarting() { restarts_ = false; }  // workers are still restarted
   // A process may stop serving on purpose after its disk calls have failed. This restarts each such
   // process of a live run, and returns whether there was one. Call it before blaming the system.
   bool restart_after_disk_errors();
@@ -82,7 +82,7 @@ class Supervisor final : public ForwardingCluster,
   const FailurePolicy& policy() const { return policy_; }
   // Returns whether a node has crashed or failed an SDK assertion.
   bool has_finding() const { return !crashes_.distinct.empty() || assertions_.has_failure(); }
-  bool has_corrupted_data() const;
+  bool has_corrupted_data() const;  // whether a fault has corrupted some node's files
   // The nodes that have exited every time they were started since begin_recovery, without a crash
   // and without a reason to.
   std::vector<FailedStart> failed_starts() const;
@@ -141,17 +141,28 @@ class Supervisor final : public ForwardingCluster,
   };
 
   Node& node_named(const NodeName& name);
+  // Scans the node's new log lines and SDK assertions. Returns whether the log changed in size.
   bool read_output(Node& node, std::uint64_t max_bytes);
   void read_assertions_again(Node& node);
+  // Scans one log line for crash reports, errors, a full disk and exits that systemd reports.
   void take_line(Node& node, std::string_view line);
   bool has_had_faults() const;
+  // Whether the process may have lost a dependency, from shortly before its start to `until`:
+  // another node exited, or a fault did more than take this node down.
   bool was_disturbed(const Node& node, Time until) const;
-  bool has_less_space_than(std::uintmax_t bytes) const;
+  bool has_less_space_than(std::uintmax_t bytes) const;  // on the disk of the run folder
+  // Sets the error that ends the run because the host's disk is full.
   void note_full_disk(const Node& node);
+  // Counts an exit of a service that has never worked. Too many before the first fault end the run.
   void count_early_exit(Node& node, const ProcessLog::Outcome& outcome);
+  // Notes that the node's process has exited, or that something else has started it again.
   void check_status(Node& node);
+  // Classifies a pending exit once, records any crash or failed start, and schedules the restart.
   void explain_exit(Node& node);
+  // Sets `restart_at` with a backoff, unless this kind of exit should leave the node down.
   void schedule_restart(Node& node, ExitCause cause, Duration lifetime);
+  // These only update the bookkeeping when a process is stopped or started. `end_process` first
+  // classifies any exit that has already happened.
   void end_process(Node& node);
   void begin_process(Node& node);
 

@@ -109,7 +109,7 @@ class Disk {
     durable_ = std::move(content);
   }
 
-  const DiskImage& image() const { return durable_; }
+  const DiskImage& image() const { return durable_; }  // only what is durable
   void set_rule(const DiskRule& rule) { rule_ = rule; }
   const DiskCounters& counters() const { return counters_; }
 
@@ -120,7 +120,7 @@ class Disk {
   };
   // Makes the pending writes that are at least `age` old durable.
   void settle(Time now, Duration age);
-  void apply(const DiskWrite& write);
+  void apply(const DiskWrite& write);  // makes the write durable
 
   DiskTiming timing_;
   Random random_;

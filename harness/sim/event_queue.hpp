@@ -77,7 +77,7 @@ class EventQueue {
 
  private:
   static constexpr std::size_t max_near = 32;
-  // takes a century to reach
+  // The largest sequence number, which would take a century to reach.
   static constexpr std::uint64_t last_order = (std::uint64_t{1} << 56) - 1;
 
   static bool is_later(const Scheduled& a, const Scheduled& b) {

@@ -80,6 +80,8 @@ class Network {
   // Returns the arrival time `due`, adjusted for the rule's delay, its rate limit and FIFO order.
   Time release(LinkState& at, LinkTrouble& trouble, const PacketFate& fate, Time due,
                Time now) const;
+  // Returns the random number for a packet, as a hash of the seed, the link and the packet's
+  // number.
   std::uint64_t draw(Endpoint from, Endpoint to, std::uint64_t packet) const;
 
   std::size_t endpoints_;

@@ -64,15 +64,18 @@ class SimCluster final : public Cluster,
  private:
   std::size_t node_number(const NodeName& node) const;
   Endpoint endpoint(const std::string& name) const;
-  // A membership request that is sent to the other nodes in turn, until one accepts it.
+  // A membership request that is sent to the nodes in turn, until one accepts it.
   struct Telling {
     Value request;
     std::size_t asked = 0;   // the number of the node that was asked last
     bool is_asking = false;  // a request is in flight
     Time next{};             // the earliest time for the next attempt
   };
+  // Sends the membership request about `node` to the next node in turn, unless their link is
+  // blocked.
   void ask_next(std::size_t node, Telling& telling);
 
+  // Counts the pair in `measured`, and lists it as broken if either direction is blocked.
   void probe_pair(const std::string& from, const NodeName& to, Connectivity& measured) const;
 
   Simulation& simulation_;
@@ -96,8 +99,10 @@ class SimDriver final : public Driver {
              const std::function<Stop()>& should_stop) override;
 
  private:
+  // Sends a client's request, or applies and completes a nemesis operation at once.
   void start(InvokeCommand&& command, Interpreter& interpreter, const ClientCodec& codec,
              FaultInjector& injector);
+  // Passes the results of all finished requests to the interpreter.
   void complete(Interpreter& interpreter, const ClientCodec& codec);
 
   Simulation& simulation_;

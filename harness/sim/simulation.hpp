@@ -114,8 +114,8 @@ class Simulation {
   void start(std::size_t node);
   bool kill(std::size_t node);  // returns false if the node was not running
   PowerLoss power_off(std::size_t node);
-  bool pause(std::size_t node);
-  bool resume(std::size_t node);
+  bool pause(std::size_t node);   // returns false if the node was not running
+  bool resume(std::size_t node);  // returns false if the node was not paused
   NodeStatus status(std::size_t node) const;
   void set_clock(std::size_t node, const ClockSetting& setting);
   std::chrono::nanoseconds clock_offset(std::size_t node) const {
@@ -233,9 +233,12 @@ class Simulation {
   // simulation.cpp
   // The event loop behind `advance`.
   void carry_on(Time limit);
+  // Reseeds the network for each Branch whose time has come.
   void take_branches();
   void dispatch(const Scheduled& event);
   void on_timer(const Scheduled& event);
+  // Runs the node on one input, checks the contract and the invariants, and performs its effects.
+  // The node dies if it throws or breaks the contract.
   void step(std::size_t node, const Input& input);
   void perform(std::size_t node, Effect& effect);  // may move from `effect`
   void keep_trace(Machine& machine, const std::string& event, const Value& fields);
@@ -245,11 +248,15 @@ class Simulation {
            settings_.kept_trace_events.contains(event);
   }
   void set_timer(std::size_t node, TimerId id, std::chrono::nanoseconds after);
+  // Schedules an event for the timer's due time, which makes any event already queued for it stale.
   void queue_timer(std::size_t node, TimerId id);
+  // Discards the node's memory, timers and held events. It leaves the disk and clients to the
+  // caller.
   void end_process(std::size_t node);
   // Ends a node's process because it failed by itself.
   void die(std::size_t node, std::string how, EndCause cause = EndCause::unknown,
            std::string output = {});
+  // Copies the observer's new violations, and attributes them to this node and the current step.
   void note_violations(std::size_t node, bool is_in_reply = false);
   // Reports that the node has broken the node contract.
   void breach(std::size_t node, const std::string& what);
@@ -257,16 +264,19 @@ class Simulation {
   // runaway.cpp
   // Checks for a runaway before the next event. Returns false if the simulation has given up.
   bool gets_on(const Scheduled& next);
+  // Fills the runaway sample from the packets in flight, if there are enough of them.
   void note_packets();
   std::string name_of(const Scheduled& event) const;
   std::string name_of(const Packet& packet) const;  // "`append` from n1 to n2"
+  // Frees all events, packets and nodes, and sets `given_up`.
   void give_up(std::string why);
 
   // packets.cpp
   // Allocates a packet for the caller to fill in and send. A reused slot may still have its old
   // message.
   PacketSlot new_packet(PacketKind kind, std::size_t from, std::size_t to);
-  void send(PacketSlot slot);
+  void send(PacketSlot slot);  // adds the packet to the message log, and transmits it
+  // Passes the packet to the network, and schedules its arrival unless it is dropped or jammed.
   void transmit(PacketSlot slot);
   void transmit_native(std::size_t from, std::size_t to, std::shared_ptr<const NativeBody> body);
   void send_to_peer(std::size_t node, PeerSendEffect& send);
@@ -279,10 +289,13 @@ class Simulation {
   void hand_over(PacketSlot slot);
   void at_client(const PacketHead& packet, Value body);
   void at_service(PacketSlot slot);
+  // Routes a message to the node, service or client that it names, or drops it if there is none.
   void send_from_node(std::size_t node, Message& message);
   void tell_clients_closed(std::size_t node);
   void send_request(Client& client, WorkerId worker);
+  // Ends the worker's request, and queues its result.
   void finish(WorkerId worker, std::variant<Value, ClientResult::Failure> outcome);
+  // Ends the worker's request with a failure and closes its connection, if a request is in flight.
   void fail(WorkerId worker, TransportFailure failure, const char* detail);
   void on_deadline(const Scheduled& event);
   std::optional<WorkerId> worker_named(std::string_view client) const;

@@ -54,17 +54,21 @@ class Steering {
     int all = 0, taken = 0;
     int cause = -1;           // the step that completed its last operation
     bool is_stalled = false;  // the workload had no operation for it; retried after a rest
-    // it has had a rest with no request in flight, so it cannot stall again
+    // It has had a rest with no request in flight, so it cannot stall again.
     bool has_waited = false;
   };
 
+  // Returns the steps that are possible now, with the optional ones last.
   std::vector<OfferedStep> offers() const;
   void take_step();
   // Finishes an `ask` step, after the driver has polled the generator.
   void after_call();
-  void deliver();
+  void deliver();  // delivers the held message that `step_` names
+  // Advances time until a node takes a step or a request ends, by at most one request timeout.
   void pass_to_next_timer();
+  // Lets time pass for requests in flight and stalled clients. If there are none, the order ends.
   void begin_rest();
+  // Processes the step's remaining events, and reports its outcome to the chooser.
   void end_step();
   // Moves queued messages between servers to `held_`, and the events of this step to `due_`.
   void gather();
@@ -74,6 +78,8 @@ class Steering {
   // Counts the crash points at this position. If the step selects one, crashes the node and returns
   // true.
   bool crashes_here(std::size_t node, bool is_writing);
+  // Kills and restarts the node, and records that as a fault. With `loses_sent`, the messages that
+  // it sent in this step are dropped.
   void crash(std::size_t node, bool is_writing, bool loses_sent);
   // Returns whether `node` sent the message during the current step.
   bool is_fresh_from(std::size_t node, const Held& held) const;

@@ -57,7 +57,7 @@ struct StepTrace {
 // the same input, and the first such step identifies it. If a draw differs while all earlier steps
 // agree, something else has used that random stream.
 //
-// Cost: 24 bytes for each step, and 16 for each draw. Implemented in double_run.cpp.
+// Cost: 32 bytes for each step, and 16 for each draw. Implemented in double_run.cpp.
 class RunTrace final : public DrawLog {
  public:
   void on_step(const StepTrace& step) { steps_.push_back(step); }
@@ -81,8 +81,8 @@ class RunTrace final : public DrawLog {
   std::map<std::uint64_t, std::string> names_;  // the streams' names, such as "run/node n2/0"
 };
 
-// Describes the first step and the first draw that differ, as in "step 4711, node n2 at 1.203 s:
-// the same input, other effects". Returns "" if the runs are identical.
+// Describes the first step and the first draw that differ, as in "first step that differs: step
+// 4711, node n2 at 1.203000 s: a different input". Returns "" if the runs are identical.
 std::string first_difference(const RunTrace& a, const RunTrace& b);
 
 }  // namespace faultrig::sim
