@@ -57,12 +57,17 @@ class CrashPoints final : public Subject {
   using Counts = std::map<std::string, std::uint64_t>;
 
   bool wants(const Trap& trap, const std::string& site) const;
+  // Returns the less often hit half of the sites that occurred since the last call. Returns none if
+  // one of them has never been hit, or if a node was killed since that call.
   std::set<std::string> sites_to_repeat();
-  Counts total_seen() const;
+  Counts total_seen() const;  // summed over all nodes, without `seen_during_setup_`
   // Updates the node's site counts. Returns the site at which its disk is stalled, or "".
   std::string poll(const std::string& node);
+  // Kills the node, records the hit, confines the fault to that node and restarts it.
   void kill_at(const std::string& site, const std::string& node, FaultRecord& record);
+  // Starts the node if it is down, unless another fault keeps it down.
   void restart(const std::string& node);
+  // Makes the node's disk stall at the sites that its active faults are waiting for.
   void update_rule(const std::string& node);
 
   Cluster& cluster_;

@@ -61,6 +61,7 @@ class ClusterInjector : public FaultInjector {
   std::vector<Subject*> subjects();
 
   Completion start(const FaultOrder& order, Time now);
+  // Takes the next step of the fault in the order's slot, as in a rolling restart.
   Completion step(const FaultOrder& order);
   Completion stop(const FaultOrder& order, Time now);
   // Chooses the fault's targets. If it must keep a majority, draws again a limited number of times
@@ -69,7 +70,8 @@ class ClusterInjector : public FaultInjector {
   // Relabels a fault that was meant for the leader and hit another node.
   void rename_if_leader_missed(const FaultOrder& order, FaultOrder& exact, FaultRecord& record);
   std::size_t minority() const;  // the most nodes that may be lost
-  // Returns the combined damage of all active faults.
+  // Returns the combined damage of the removed members and the active faults, leaving out any fault
+  // that breaks the majority by itself.
   Damage damage_in_force() const;
   // Returns whether a majority stays up and connected if this fault is added to `others`.
   bool leaves_majority(const Strikable& what, const FaultRecord& record,

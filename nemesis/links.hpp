@@ -44,6 +44,8 @@ class StruckLinks final : public Subject {
     std::map<Link, LinkCounters> before;  // the counters when the fault was injected
   };
 
+  // These choose the links, fill in `rules` and the record, and return the order that replays the
+  // fault. They do not change the cluster.
   FaultOrder plan_partition(const FaultOrder& order, FaultRecord& record, Rules& rules);
   FaultOrder plan_packet_fault(const FaultOrder& order, FaultRecord& record, Rules& rules);
   // Sets each of these links to the composition of its active faults' rules. Uses only the map's

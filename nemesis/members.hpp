@@ -72,13 +72,20 @@ class StruckMembers final : public Subject {
 
   bool is_member(const NodeName& node) const { return !presence_.outside.contains(node); }
   bool is_down(const NodeName& node) const;
+  // For `leave-isolated`: chooses the other nodes that the leader will be asked to remove.
   void aim_at_leader(const FaultOrder& order, FaultRecord& record, Injection& strike);
+  // Records the results of the leader's removal requests, and cancels those still running.
   void collect_removals(Injection& strike, FaultRecord& record);
+  // Marks the nodes that the leader was asked to remove for replacement, after time to step down.
   void leave_unconfirmed(Injection& strike, Time now);
+  // False while a `leave-isolated` fault targets the node, and for a short time afterwards.
   bool may_be_removed(const NodeName& node) const;
   bool is_to_be_member(const NodeName& node) const;
+  // Whether the node must still leave and then rejoin.
   bool is_to_be_renewed(const NodeName& node) const;
+  // Returns the change to request now, if any. Joins come first, and two members always remain.
   std::optional<Change> next_change() const;
+  // Requests the next change, if any, and returns a pending one that the system has accepted.
   std::optional<Change> finish_change();
   // Stops or starts the node, once the system has accepted the change.
   void execute(const Change& change);

@@ -73,6 +73,8 @@ class StruckDisks final : public Subject {
     // Returns how many calls the fault has affected between two readings of a node's counters.
     std::uint64_t disturbed(const DiskCounters& now, const DiskCounters& then) const;
   };
+  // Applies the combined rule of the node's active faults. Once its disk works again, restarts the
+  // node if it has exited.
   void set_disk(const std::string& node, Refusals& refused);
   // Restarts a node that exited while its disk was failing.
   void restart_if_exited(const std::string& node);
@@ -109,6 +111,7 @@ class ThreadStalls final : public Subject {
     StallRule rule;
     std::map<std::string, std::uint64_t> counts_before;  // by node
   };
+  // Sets the node's stall rule from its active faults, or clears it if there are none.
   void apply(const std::string& node);
   void add_evidence(const std::string& node, std::uint64_t before, FaultRecord& record);
 

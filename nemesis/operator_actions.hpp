@@ -41,7 +41,7 @@ class OperatorActions final : public Subject {
     NodeName node;
     bool is_cancelled = false;  // the next tend() ends it
   };
-  void cancel_all();
+  void cancel_all();  // only marks the running actions; the next `tend` cancels them
 
   Cluster& cluster_;
   Aim& aim_;

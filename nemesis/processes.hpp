@@ -69,12 +69,17 @@ class StruckProcesses final : public Subject {
     std::optional<FileDamage> damage;     // applied to the `held_down` nodes
   };
 
+  // Kills the node or cuts its power, and records the evidence.
   void take_down(const Injection& strike, FaultRecord& record, const std::string& node);
+  // Sends SIGTERM without waiting. For an `upgrade`, also switches the node to the new build.
   void stop_gracefully(FaultRecord& record, const std::string& node);
-  // Kills a node that has not exited since its SIGTERM. Returns the evidence.
+  // Ends a graceful stop by killing whatever is left of the node. Returns how it ended, as
+  // evidence.
   std::string finish_stop(const std::string& node);
   void pause_node(FaultRecord& record, const std::string& node);
   void damage_files(const FileDamage& damage, FaultRecord& record, const std::string& node);
+  // Resumes a node that has `stopped` suspended processes. Throws EnvironmentError if some stay
+  // paused.
   void wake_node(const std::string& node, int stopped);
   // Returns whether an active fault keeps the node down or paused.
   bool is_held(const std::string& node) const;

@@ -89,10 +89,13 @@ class ScriptClock {
     std::uint64_t messages = 0;
   };
 
+  // Passes the checkpoints that are due, and stops at the first unsatisfied wait, which may time
+  // out.
   void advance(Time now);
   // Returns the time of the next checkpoint on the run's clock, or Time::max() after the last.
   Time next_checkpoint() const;
   bool is_satisfied(std::size_t wait) const;
+  // Returns how many packets have entered the links so far, whether or not they were delivered.
   std::uint64_t messages_on(const std::vector<Link>& links) const;
 
   std::vector<ScriptWait> waits_;
