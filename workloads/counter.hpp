@@ -1,13 +1,13 @@
 // Workload `counter`: a sum that clients add to.
 //
-// Bodies are those of Maelstrom's g-counter: {type: add, delta} -> add_ok; {type: read} ->
-// {type: read_ok, value}. Deltas are 1 ... `most`, with `negative = true` (pn-counter) also
-// -most ... -1. After healing, the replicas get `quiet_ms` to converge, and every client reads once
+// Bodies are those of Maelstrom's g-counter: {type: add, delta} -> add_ok; {type: read} -> {type:
+// read_ok, value}. Deltas are 1 ... `max`, and with `negative = true` (pn-counter) also their
+// negatives. After healing, the replicas get `quiet_ms` to converge, and every client reads once
 // more.
 //
 // The `counter` checker requires final reads to include all acknowledged adds, and any subset of
-// those with an unknown outcome. Earlier reads may be stale, unless `promise = "linearizable"`. The
-// target must count each add once, however often its nodes exchange it.
+// those with an unknown outcome. Earlier reads may be stale, unless `consistency = "linearizable"`.
+// The target must count each add once, however often its nodes exchange it.
 #pragma once
 
 #include "harness/client.hpp"

@@ -39,7 +39,7 @@ class RequestLedger {
   // rest.
   std::vector<Value> unresolved(std::size_t max_others) const;
   std::set<Value> sent() const;
-  const std::set<Value>& existing() const { return existing_; }
+  const std::set<Value>& existing() const { return existing_; }  // read before any client sent them
   const std::vector<Value>& accepted() const { return accepted_; }  // in order of acceptance
 
   std::size_t arrived() const { return arrived_.size(); }  // requests that some read has shown

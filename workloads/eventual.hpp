@@ -58,7 +58,8 @@ inline constexpr const char* delete_summary =
 //
 // After healing, the replicas get `quiet_ms` or the target's convergence time, whichever is longer,
 // and then every key is read on every node. The `deleted` checker examines these reads, or all
-// reads with `promise = "linearizable"`. They must also agree if the target guarantees convergence.
+// reads with `consistency = "linearizable"`. They must also agree if the target guarantees
+// convergence.
 WorkloadMaker read_delete_workload(const RunPlan& plan);
 
 struct DeleteLoadOptions {

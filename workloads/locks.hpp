@@ -51,6 +51,7 @@ class FencingCodec final : public ClientCodec {
 
  private:
   using Tokens = std::map<std::pair<WorkerId, Value>, std::int64_t>;
+  // Returns the last token that the worker got for this key, or 0 if it never got one.
   std::int64_t token_of(const Invocation& invocation) const;
   std::shared_ptr<Tokens> tokens_ = std::make_shared<Tokens>();  // kept up to date by reply()
 };

@@ -35,18 +35,19 @@ std::vector<KindWeight> read_weights(const DeclaredOptions& options,
 // Picks a random kind of operation in proportion to the weights, which must not all be 0.
 const std::string& draw_kind(const std::vector<KindWeight>& kinds, Random& random);
 
-// Reads the option `promise`, which is "eventual" or "linearizable".
+// Reads the option `consistency`, or else its old name `promise`: "eventual" or "linearizable".
 Promise read_promise(const Options& options, Promise fallback);
 // Reads the option `quiet_ms`: the wait between healing and the final reads.
 Duration read_quiet(const DeclaredOptions& options);
 // Reads the option `final_reads`: whether the workload ends with final reads.
 bool read_final_reads(const Options& options);
 
-// Adds the checker that compares the nodes' final reads, if the target guarantees convergence.
+// Adds the checker that compares the nodes' final reads, if the target guarantees convergence and
+// there are several nodes and clients. It does nothing unless `workload.final` is already set.
 void judge_agreement(const WorkloadSettings& settings, Workload& workload);
 
-// Returns the clients' generator: the plan's script if it has one, or else `load` at the plan's
-// rate.
+// Returns the clients' generator: the plan's script if it has one, or else `load` in bursts or at
+// the plan's rate.
 GeneratorPtr main_phase(const WorkloadSettings& settings, GeneratorPtr load);
 // Returns the kinds of operation that must succeed for the run to count: those in its script, or
 // else those with a positive weight.

@@ -9,7 +9,8 @@
 
 namespace faultrig {
 
-// Sets the final phase, which gives up once nothing has arrived for `within`.
+// Sets the final phase, which gives up once nothing has arrived for `within`. It also wraps the
+// workload's codec and main generator, which must already be set.
 void drain_with_backlog(FinalPhase drain, Duration within, Workload& workload);
 
 }  // namespace faultrig

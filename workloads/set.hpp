@@ -6,9 +6,9 @@
 // replicas stop changing, and every client makes a final read.
 //
 // The `set-full` checker verifies that no acknowledged element is lost, and that none is duplicated
-// or appears without an add. With `promise = "linearizable"`, an element must be in every read that
-// began after it was acknowledged. The target must replicate acknowledged elements to all nodes
-// without needing further adds.
+// or appears without an add. With `consistency = "linearizable"`, an element must be in every read
+// that began after it was acknowledged. The target must replicate acknowledged elements to all
+// nodes without needing further adds.
 #pragma once
 
 #include <algorithm>

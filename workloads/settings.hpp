@@ -43,7 +43,7 @@ struct WorkloadSettings {
 // invalid step.
 WorkloadSettings read_workload_settings(const RunPlan& plan, const std::vector<std::string>& kinds);
 
-// The keys that the script names, ascending.
+// The integer keys that the script names, ascending.
 std::vector<std::int64_t> scripted_keys(const WorkloadSettings& settings);
 
 }  // namespace faultrig

@@ -1,8 +1,9 @@
 // Workload `unique_ids`: every reply must be an id that was never returned before.
 //
 // Bodies are those of Maelstrom's unique-ids: {type: generate} -> {type: generate_ok, id}, ids of
-// any JSON type. After healing, every client requests one more id, which exposes nodes that lost
-// their state and started over. The `unique-ids` checker does not require the ids to be ordered.
+// any JSON type. After healing, every client requests `final_ids` more, which exposes nodes that
+// lost their state and started over. The `unique-ids` checker does not require the ids to be
+// ordered.
 #pragma once
 
 #include "harness/client.hpp"
