@@ -30,12 +30,20 @@ class CatchUpWatch final : public RunObserver {
   void note_in(RunRecord& record) override;
 
  private:
+  // Returns why the setup rather than the system may explain the positions, or "" if nothing does.
   std::string setup_doubt(const RunRecord& record) const;
+  // Returns a message if `catch_up.log` seems to capture the wrong number, and otherwise "".
   std::string doubt_about_numbers(const RunRecord& record) const;
+  // Returns a message if each lagging node has logged the furthest position in a line that the
+  // pattern misses, and otherwise "".
   std::string doubt_about_other_lines(const RunRecord& record) const;
+  // Whether all replicas but the furthest, and at least two, are exactly one position behind it.
   bool do_followers_await_commit() const;
   void take(const TraceEvent& event, Time now);
+  // Updates the list of lagging replicas, and returns whether it is empty. The first call fixes the
+  // goal, and leaves out the nodes that are not running.
   bool has_caught_up(Cluster& cluster, Time now);
+  // Whether any fault has targeted the node from a second before `since` on.
   bool may_have_restarted(const NodeName& node, Time since) const;
 
   std::string event_, field_;

@@ -38,7 +38,8 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
 void downgrade_losses_before_final_reads(const RunRecord& record, const History& history,
                                          Judgement& judgement);
 
-// Turns every invalid verdict into unknown, with `why` as the reason.
+// Turns every invalid verdict into unknown, with `why` as its first reason. The overall result
+// becomes unknown even if it was valid.
 void downgrade_anomalies(const std::string& why, Judgement& judgement,
                          UnknownCause cause = UnknownCause::not_deterministic);
 

@@ -40,6 +40,7 @@ class ElectionWatch final : public RunObserver {
     Time at{};
     std::string line;  // empty unless it is from `leader_log`
   };
+  // Records a node's claim to lead a term, and checks it against the first claim for that term.
   void take(const TraceEvent& event, Time now);
 
   std::string leader_event_;  // empty: nothing is checked

@@ -24,8 +24,9 @@ std::vector<Finding> findings_of(const JudgedRun& run);
 std::vector<std::string> finding_names(const JudgedRun& run);
 
 // Returns the finding that another run must show to count as the same failure: the first crash,
-// else an anomaly that clients saw, else the first violated invariant. It has a detail only if that
-// distinguishes failures. Returns nothing if there are no findings.
+// else an anomaly that clients saw, else the first violated invariant, else the last liveness
+// failure. It has a detail only if that distinguishes failures. Returns nothing if there are no
+// findings.
 std::optional<Finding> failure_of(std::span<const Finding> findings);
 // Returns whether one of the findings matches `failure`, which comes from `failure_of`.
 bool shows_failure(std::span<const Finding> findings, const Finding& failure);

@@ -21,8 +21,8 @@ struct Judgement {
   Validity validity = Validity::unknown;
 };
 
-// Runs every checker, so that one that fails or exceeds the budget gives unknown. Then adds the
-// verdicts on the run itself, unless `record` is null.
+// Runs every checker. One that throws or exceeds the budget gives unknown. Then adds the verdicts
+// on the run itself, unless `record` is null.
 Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>> checkers,
                 const CheckBudget& budget, const RunRecord* record);
 

@@ -74,9 +74,13 @@ class LogWatch final : public RunObserver {
     std::string partial;     // a line without its end
     bool is_cut = false;     // that line is too long to keep
   };
+  // Processes the next chunk of the log. Returns true if it was so large that more may be waiting.
   bool read_more(const NodeName& node, Log& log);
+  // Matches the patterns against a line that `take_line` has separated from faultrig's own output.
   void take_whole_line(const NodeName& node, const std::string& line);
+  // Emits a leader event if the line announces a leader, with a guessed term if it names none.
   void take_leader(const NodeName& node, const std::string& line);
+  // Returns a node that has yet to finish its bootstrap command or log its ready line, if any.
   std::optional<AwaitedNode> missing() const;
 
   std::optional<LogExpression> ready_, leader_, position_, snapshot_;

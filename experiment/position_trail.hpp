@@ -14,6 +14,7 @@ namespace faultrig {
 
 class PositionTrail {
  public:
+  // Appends a position, after discarding the earlier ones that are not below it.
   void take(std::int64_t position) {
     while (!positions_.empty() && positions_.back() >= position) positions_.pop_back();
     positions_.push_back(position);

@@ -47,13 +47,24 @@ class ProgressWatch final : public RunObserver {
     std::optional<Time> began;  // while it lasts
     Time recovered{};
   };
+  // Whether the event counts as a client being served. An abort can count only for locks and
+  // scripts.
   bool is_service(const Event& event) const;
+  // Tracks the longest time for which updates kept failing while a majority was healthy.
   void note_update(const Event& event, Time invoked);
   std::string why_unchecked() const;
+  // Adds a hint if the faults may not have tested a failover: they were too short, or the leader is
+  // unknown.
   void note_short_faults(RunRecord& record) const;
+  // Updates the healthy majority, and records a violation if it has served no client in time.
   void look(Time now);
   void note_outages(Time now);
+  // Returns a recovered, connected majority whose other nodes are all down or cut off, or else
+  // none.
   std::vector<NodeName> healthy_majority(Time now) const;
+  // Whether no fault can excuse a lack of progress: the active ones only cut off at most half of
+  // the nodes or stop nodes outside `majority`, no data is corrupted and no node is waiting to
+  // rejoin.
   bool has_harmless_faults(const std::vector<NodeName>& majority) const;
   void restart_wait(Time now);
 
@@ -87,7 +98,7 @@ class ProgressWatch final : public RunObserver {
   std::map<NodeName, std::pair<int, Time>> unserved_;  // how many, and when the last one was sent
   std::optional<Time> measured_since_;                 // the host's load
   Duration stalled_{};
-  NodeName serving_outside_;  // of the majority; may be empty
+  NodeName serving_outside_;  // a node outside the majority that served; may be empty
 
   std::optional<Time> updates_failing_since_;  // on the current majority, without a success
   Duration longest_without_updates_{};

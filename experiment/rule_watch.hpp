@@ -61,7 +61,10 @@ class RuleWatch final : public RunObserver {
   void note_fault(const FaultRecord& fault);
 
  private:
+  // Marks the nodes that exited or had a process fault as possibly missing events.
   void note_gaps(const RunRecord& record);
+  // Tells the checker which nodes exited and when faults were healed. After an environment error,
+  // any node may be missing events.
   void note_ends(const RunRecord& record);
   void check_buffered_events(const RunRecord& record);
 

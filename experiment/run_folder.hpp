@@ -48,7 +48,7 @@ RunResult result_of(const JudgedRun& run);
 // The result of a run that did not get as far as a verdict.
 RunResult unfinished_result(UnknownCause cause, std::string reason);
 
-// Returns whether faultrig created this folder for a run, rather than another tool.
+// Returns whether the folder has a plan.toml, which marks it as a run of faultrig.
 bool is_run_folder(const std::filesystem::path& folder);
 
 // What could be read of a run's result from its folder.

@@ -96,18 +96,30 @@ class StatusChecker {
     std::optional<std::int64_t> index;
   };
 
+  // Keeps only the highest term and the votes that the node must have stored before its restart.
   static void restart_group(const Node& node, Group& group);
+  // Treats a fall to term 0 as a restart within the process.
   void note_term_zero(const Node& node, Group& group, const Report& report);
+  // Checks the term, vote and state in the JSON result of a status query, except those that have a
+  // pattern of their own.
   void take_query(const Report& report);
+  // Checks the term in a line about a change of role. A line about becoming leader that
+  // `leader_log` misses turns this inference off.
   void take_inferred(const Report& report, bool is_leader_line);
   void take_term(Source source, const Value& fields, std::optional<std::int64_t> term,
                  Report report);
+  // Dismisses a possible replay once all its awaited terms have come, or reports its violation if
+  // they are late.
   void follow_replay(Group& group, const Report& report);
   void take_vote(const Value& fields, Report report);
   void take_state(const Value& fields, Report report);
+  // Builds a violation that quotes both lines, without recording it.
   BrokenInvariant conflict(std::string property, std::string headline, const Report& first,
                            const Report& second) const;
+  // Records the first violation of each property, except one about terms or votes whose lines seem
+  // to describe another node.
   void add(BrokenInvariant violation);
+  // Remembers the first sign that a pattern captured the wrong number; see describe_partial_number.
   void note_number(std::int64_t number, const Report& report);
 
   std::optional<LogExpression> leader_, term_, vote_, state_, role_change_;
@@ -133,7 +145,7 @@ class StatusChecker {
 };
 
 // A message if the line has this number only as a part of a longer one, as when a pattern has \d in
-// place of \d+; otherwise empty.
+// place of \d+, or only with a unit after it; otherwise empty.
 std::string describe_partial_number(const std::string& line, std::int64_t number);
 
 // Matches a line in which a node takes a role, with the groups `role` and `term`.

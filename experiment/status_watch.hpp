@@ -49,6 +49,7 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
 
  private:
   void note_write(const Event& event, const ClientCodec& codec);
+  // Credits running time to the nodes that are up and have no fault other than a network fault.
   void count_running_time(const std::vector<FaultRecord>& faults);
 
   Driver& driver_;

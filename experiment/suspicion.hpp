@@ -11,7 +11,7 @@ namespace faultrig {
 
 // Values of WhyUnknown::subject.
 inline constexpr const char* possible_anomaly = "possible anomaly";  // or a mistake in the setup
-// control runs did not confirm it
+// An anomaly that control runs did not confirm.
 inline constexpr const char* unconfirmed_anomaly = "unconfirmed";
 inline constexpr const char* awaits_operator = "operator";  // the manifest lets it stay down
 
