@@ -1,11 +1,11 @@
-// Warns of anomalies that a valid run of a bank or a queue could not have detected.
+// Warns of anomalies that a valid run of a bank, a counter or a queue could not have detected.
 #pragma once
 
 #include "experiment/checked_run.hpp"
 
 namespace faultrig {
 
-// Adds warnings to the run's record, if the run is valid.
+// Adds such a warning to the record, if the run is valid and its manifest is the user's own.
 void warn_of_blind_spots(JudgedRun& run);
 
 }  // namespace faultrig

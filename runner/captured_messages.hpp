@@ -3,7 +3,7 @@
 //
 // A message counts as sent when the packet with its last byte was first sent, and as arrived when
 // all bytes up to there were delivered. Connections whose start is missing are skipped, as are
-// bytes that are not messages. Cost: linear in the file, of which at most 512 MiB are read.
+// bytes that are not messages. Cost: linear in the file, which is ignored if it exceeds 512 MiB.
 #pragma once
 
 #include <filesystem>
@@ -26,7 +26,8 @@ void read_captured_messages(std::string_view capture, Time zero, MessageLog& log
 // offset. `operations` must be in order of invocation.
 Time capture_time_offset(const MessageLog& log, std::span<const Operation> operations);
 
-// Returns the messages in a run folder's capture, on the run's clock, or nothing without a capture.
+// Returns the messages in a run folder's capture, on the run's clock. Returns nothing if the
+// capture is missing or too large, or if the run did not record its wall clock.
 std::optional<MessageLog> captured_messages(const std::filesystem::path& run, Time until,
                                             std::span<const Operation> operations);
 

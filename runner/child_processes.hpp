@@ -39,7 +39,7 @@ class ChildProcesses {
   // process must have only one thread.
   void start_forked(std::size_t number, const std::function<int()>& body,
                     const std::filesystem::path& output);
-  std::size_t running() const;
+  std::size_t running() const;  // includes exited children that `wait` has not returned yet
   // Waits for the next child to exit. Returns nothing after `longest`, or if a signal arrives.
   std::optional<Ended> wait(std::chrono::milliseconds longest);
   // Waits for the next child to exit, without a timeout. At least one must be running.

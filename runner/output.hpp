@@ -22,6 +22,7 @@ void outlive_readers();
 // or 0 if there was none.
 int lost_output();
 
+// Whether the stream, which must be stdout or stderr, is a terminal. False if NO_COLOR is set.
 bool on_terminal(std::FILE* stream);
 
 // Returns the terminal's width, or nothing if the stream is not a terminal or the width is unknown.

@@ -22,8 +22,8 @@ namespace faultrig {
 NodeLogs read_node_logs(const std::filesystem::path& run, const TargetManifest* manifest = nullptr,
                         std::size_t most = 20'000);
 
-// Returns a warning if some lines in the first 32 MiB of a node's trace are not JSON objects, and
-// otherwise "". A line that a kill has cut short does not count.
+// Returns a warning if some lines in the first 32 MiB of a node's trace do not begin like a JSON
+// object, and otherwise "". A line that a kill has cut short does not count.
 std::string malformed_trace_warning(const std::filesystem::path& run, const NodeName& node);
 
 // Returns the Unix time at which the run's clock was 0. It is known only for live runs with a

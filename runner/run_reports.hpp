@@ -32,7 +32,8 @@ ExitCode report_run(JudgedRun& run, const RunFolder& folder, const OutputOptions
 // Writes the files that --junit and --html ask for. Throws EnvironmentError.
 void write_named_files(const Report& report, const OutputOptions& options);
 
-// Returns the target's name, even if the plan gives a path, which would differ between hosts.
+// Returns the target's name in place of the path of a manifest or compose file, which would differ
+// between hosts. Any other target, including a program's path, is returned unchanged.
 std::string portable_target_name(const RunPlan& plan);
 
 // Prints the strongest consistency models that the history satisfies, whichever one the run was

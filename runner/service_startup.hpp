@@ -50,10 +50,16 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
   };
 
   std::chrono::milliseconds timeout_of(const Replica& replica) const;
+  // Updates `is_ready` from the log and the probe. Throws UnreadyTarget if the time has run out.
   void check_readiness(Replica& replica, const Connectivity& measured);
+  // Whether its dependencies are ready. Replicas that use an SQL database also wait for their first
+  // replica, unless they form a cluster.
   bool may_start(const Replica& replica) const;
   void launch(Replica& replica);
+  // Whether it may be a one-shot job: it has no port, and either is never restarted, or has
+  // dependents while no fault has been injected yet.
   bool may_be_job(const Replica& replica) const;
+  // Whether it is a one-shot job that has dependents, and no sign of readiness other than its exit.
   bool is_awaited_job(const Replica& replica) const;
   bool has_dependents(const Service& service) const;
 

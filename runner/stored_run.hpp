@@ -27,8 +27,8 @@ struct StoredRun {
 // Reads a run folder, or a link such as runs/latest. Searches for a target that has moved, unless
 // `target` says where it is. Throws UsageError if `folder` is not a run folder.
 StoredRun read_stored_run(const std::string& folder, const std::string& target = "");
-// Throws UsageError for a live run, which cannot be repeated exactly: the message says what can be
-// done instead.
+// Throws UsageError unless the run is a simulation with a seed, so also for a run in a VM. The
+// message says what can be done instead.
 void expect_simulated(const StoredRun& run);
 
 // Returns whether another release stored the run. Another build of this release counts too, since

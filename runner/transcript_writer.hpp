@@ -26,7 +26,7 @@ class TranscriptWriter final : public RunObserver {
   void note_in(RunRecord& record) override;
 
  private:
-  void append(const std::string& line);
+  void append(const std::string& line);  // keeps a write error in `failure_`, without throwing
 
   live::ClientRun& clients_;
   bool is_wanted_;

@@ -82,9 +82,13 @@ class CoverageRecorder final : public sim::RunListener {
     std::array<NamedNumber, RunNote::max_numbers> all{};
     std::size_t count = 0;
   };
+  // Returns the name's index in `notes_.names`, adding it if new. Once there are 200 names, further
+  // ones share the last index.
   std::uint32_t place_of(Kind kind, std::string_view word);
+  // Returns the first `max_numbers` integer fields, skipping `msg_id` and `in_reply_to`.
   static Numbers numbers_in(const Value& fields);
   void add(Time now, std::size_t node, std::uint32_t name, const Numbers& numbers);
+  // Fills in `note.comparisons`. `before` has the node's previous numbers for each name.
   void compare(const Numbers& numbers, const std::vector<Numbers>& before, RunNote& note) const;
 
   std::vector<Known> known_;                // parallel to `notes_.names`

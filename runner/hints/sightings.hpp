@@ -24,7 +24,7 @@ namespace faultrig {
 
 // A situation that no run has covered, and the flags that make it more likely.
 struct CoverageGap {
-  std::string what;        // "a leader change while a node stood still"
+  std::string what;        // "a leader change while a node was paused"
   std::string reached_by;  // "--faults pause"
   friend bool operator==(const CoverageGap&, const CoverageGap&) = default;
 };

@@ -37,12 +37,12 @@ struct Likeness {
 };
 
 // Ranks the bugs by how well they match the signature, best first. The result is empty if no record
-// has any of its features.
+// has any of its features, not counting those about faults ("after kill").
 std::vector<Likeness> compare(const std::vector<std::string>& signature,
                               const std::vector<SignatureRecord>& records);
 
-// Returns hints such as "This looks like `raft-x` (election safety): ...", for at most two bugs,
-// each with a probability of at least a fifth.
+// Returns hints such as "This looks like `raft-x`: ...", which end with the bug's `teaches` or else
+// its summary. They name at most two bugs, each with a probability of at least a fifth.
 std::vector<std::string> hint_words(const std::vector<Likeness>& likely,
                                     const TargetManifest& manifest);
 

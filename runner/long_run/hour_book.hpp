@@ -20,7 +20,8 @@ class HourlyReport final : public RunObserver {
   RunHooks attach(RunParts& parts) override;
   void on_event(const Event& event) override;
   void on_progress(const RunProgress& progress) override;
-  // Writes hours.html. `state` says how far checking has got. Throws EnvironmentError.
+  // Writes hours.html and hours.jsonl. `state` says how far checking has got. Throws
+  // EnvironmentError.
   void write_page(const std::string& state);
   // Reports the last, partial hour. A write error becomes a warning in the record.
   void close(const std::string& state, RunRecord& record);
@@ -28,8 +29,9 @@ class HourlyReport final : public RunObserver {
   std::vector<std::string> doubts() const;
 
  private:
+  // Updates the current hour's length and fault count, and reports each hour that has ended.
   void pass_time(Time now);
-  void measure();
+  void measure();  // records the peak memory and the disk use for the current hour
   void report_hour();
 
   std::filesystem::path folder_;

@@ -35,11 +35,16 @@ class LongRun final : public RunObserver {
   void close_logs(RunRecord& record) const;
 
  private:
+  // Appends a renumbered line to history.jsonl, and keeps a copy while a pruning is under way.
   void store(const std::string& line);
+  // Starts a pruning if one is due, or applies one that has finished. It never waits for the
+  // thread.
   void look(Time now);
   void begin_pruning(Time now);
+  // Replaces history.jsonl with the pruned history and the lines written meanwhile, unless the
+  // check found an anomaly or dropped nothing.
   void apply_pruning(PruneResult sifted);
-  std::string state() const;
+  std::string state() const;  // describes how far checking has got, for hours.html
 
   const RunPlan& plan_;
   const Workload& workload_;

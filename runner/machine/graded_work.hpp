@@ -22,9 +22,10 @@ void kill_child_programs();
 // Returns a random token of 16 hexadecimal digits.
 std::string new_secret();
 
-// Copies a submission into the user's cache, and returns the path of the copy. That path and the
-// files' timestamps depend only on `name`, so that VM images are reproducible. The caller may also
-// use the copy's parent folder. Throws EnvironmentError.
+// Copies a submission into the user's cache, unless one of that `name` is already there, and
+// returns the path of the copy. That path and the files' timestamps depend only on `name`, so that
+// VM images are reproducible. The caller may also use the copy's parent folder. Throws
+// EnvironmentError.
 std::filesystem::path cache_submission_for_vm(const std::filesystem::path& folder,
                                               const std::string& name);
 

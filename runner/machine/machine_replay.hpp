@@ -32,7 +32,8 @@ inline constexpr const char* same_vm_advice =
     "snapshot.debian.org has every version of QEMU";
 
 // Replays the run with the kernel and the image that it names. If those cannot be found, fetched or
-// rebuilt, it uses the current ones, and reports that as the cause of any difference.
+// rebuilt, it uses the current ones, and reports that as the cause of any difference. With
+// `compare`, it replays twice and compares the replays with each other instead.
 ExitCode replay_in_machine(const StoredRun& stored, bool compare, const OutputOptions& output);
 
 }  // namespace faultrig

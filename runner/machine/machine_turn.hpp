@@ -31,6 +31,8 @@ class VmBranchPoint final : public RunObserver {
   void note_in(RunRecord& record) override;
 
  private:
+  // At the branch point, stops for a snapshot, then takes the branch's seed and plan and returns
+  // its fault schedule. Returns nullopt before that point.
   std::optional<GeneratorPtr> branch_if_due(Time now, Cluster& cluster);
 
   std::string repeat_with_;  // the command that repeats the run from outside the VM

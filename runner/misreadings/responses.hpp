@@ -62,24 +62,38 @@ class InvalidRun {
 //
 // refusals.cpp: some responses with a 2xx status were not successes.
 std::string explain_by_refusals(const InvalidRun& run);
+// Responses with an unusual status in their body were errors, so their outcome is unknown.
 std::string explain_by_error_codes(const InvalidRun& run);
+// An acquire or a cas was declined if a field of its response differs from the request.
 std::string explain_by_current_state(const InvalidRun& run);
+// Every request of one kind got an HTML page, as from a wrong path.
 std::string explain_by_fallback_page(const InvalidRun& run);
 
 // wrong_fields.cpp: the templates name the wrong fields.
 std::string explain_by_other_field(const InvalidRun& run);
+// Reads list many rows, but few of the added elements.
 std::string explain_by_other_column(const InvalidRun& run);
+// Every SQL read returned its own key.
 std::string explain_by_key_column(const InvalidRun& run);
 // The value is not in the first column of a query.
 std::string explain_by_first_column(const InvalidRun& run);
+// Results are numbers within a fixed text.
 std::string explain_by_formatted_values(const InvalidRun& run);
+// Updates do not send the field that reads return, so the server stores a default.
 std::string explain_by_ignored_field(const InvalidRun& run);
+// Every update's response has a count of 0, or of 1 in a counter that ignores the amount.
 std::string explain_by_reported_count(const InvalidRun& run);
+// Every add to a counter adds one, whatever its delta.
 std::string explain_by_ignored_amount(const InvalidRun& run);
+// Most reads returned the row of another key.
 std::string explain_by_ignored_filter(const InvalidRun& run);
+// Reads return only recent rows.
 std::string explain_by_time_window(const InvalidRun& run);
+// A dequeue returned several items, of which only the first was read.
 std::string explain_by_batches(const InvalidRun& run);
+// A bank's query has no ORDER BY.
 std::string explain_by_unordered_rows(const InvalidRun& run);
+// The acquire or the release of a lock does not send {owner}.
 std::string explain_by_missing_owner(const InvalidRun& run);
 std::string explain_by_swapped_accounts(const InvalidRun& run);
 
