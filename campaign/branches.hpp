@@ -88,8 +88,8 @@ std::vector<std::string> describe_turning_point(const TurningPoint& point, const
 // Returns the plan with a name that ends in `label`, and without its expected verdict.
 RunPlan derived_plan(RunPlan plan, const std::string& label);
 
-// Returns the script step that injects this fault in another live run. `end` is the end of the main
-// phase.
+// Returns the script step that injects this fault in another live run. A fault that targets the
+// leader keeps only its kind and timing. `end` is the end of the main phase.
 Options repeatable_step(const FaultRecord& fault, Time end);
 
 // Returns whether a check of the plan may have a deadline. Deadlines apply only under the plan's

@@ -121,8 +121,8 @@ struct Tally {
   std::uint64_t runs() const { return valid + invalid + unknown; }
 };
 
-// Returns the combined verdict of all runs, ignoring limits on metrics. Without an invalid run, it
-// is unknown unless some run was valid.
+// Returns the combined verdict of all runs, ignoring limits on metrics. Valid requires a valid run,
+// and no doubt, unconfirmed finding, suspicious variant or unknown sample, except a few weak ones.
 Validity validity_of(const Tally& tally);
 
 // Drops the checks of performance and availability from the result of a run that was cut short.

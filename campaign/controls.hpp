@@ -77,9 +77,15 @@ class ControlRuns {
   struct Case;
   class Examination;
 
+  // If this run's unknown outcomes could hide lost updates, makes control runs that would show
+  // them, once per workload. Returns the first invalid one, if any, and then marks this run
+  // unknown.
   std::vector<Trial> review_unknown_outcomes(Trial& trial);
+  // Sets the run's finding of missing updates aside if `missing_work_` finds a harmless cause.
   void review_missing_work(Trial& trial);
+  // Waits until no other thread reviews the run's findings, then reserves those that need a review.
   std::vector<Case> claim_cases(const Trial& trial);
+  // Records each case as confirmed or doubted, and wakes waiting threads. Requires `mutex_`.
   void close_cases(const std::vector<Case>& cases, const std::vector<Trial>& runs, Trial& trial);
   void confirm(const Finding& finding);
   void set_aside_unconfirmed(Trial& trial);

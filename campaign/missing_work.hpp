@@ -46,6 +46,7 @@ class MissingWorkControls {
                              const MakeRun& make);
 
  private:
+  // Does the work of `harmless_cause` for refused updates, by repeating the run without faults.
   std::string cause_of_refusals(const Trial& trial, const RunPlan& plain, const MakeRun& make);
 
   std::mutex mutex_;  // is held during a control run

@@ -24,8 +24,8 @@ struct StudentSubmission {
   std::vector<std::string> items = {};  // the ids of the items to grade; empty: ClassOptions::items
 };
 
-// Returns a submission for each path, named after the path's last components. Throws UsageError if
-// a path does not exist.
+// Returns a submission for each path, named after its last component, with a suffix such as "-2" if
+// that name is taken. Throws UsageError if a path does not exist.
 std::vector<StudentSubmission> name_submissions(const std::vector<std::string>& paths);
 
 // The folder of a cgroup, which is removed when the last copy of the pointer is destroyed.

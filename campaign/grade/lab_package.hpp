@@ -18,8 +18,8 @@ std::string packed_for_gradescope(const Lab& lab);
 // Returns the bytes of the students' archive, which has no hidden seeds, solutions or grader.
 std::string packed_for_students(const Lab& lab);
 
-// A form of submission that the lab accepts but Gradescope cannot grade, because none of the lab's
-// packages provides the `program` that builds or runs it.
+// A form of submission that the lab accepts but Gradescope cannot grade, because faultrig knows no
+// package for the `program` that builds or runs it, and the lab lists no packages.
 struct UngradableProgram {
   std::string file;
   std::string program;

@@ -51,7 +51,7 @@ inline constexpr const char* not_judged =
 struct RequestCounts {
   std::uint64_t asked = 0;
   std::uint64_t answered = 0;  // got any response except a redirect
-  std::uint64_t done = 0;      // the answered ones that were not declined
+  std::uint64_t done = 0;      // completed with the outcome `ok`
 };
 
 struct SeedResult {

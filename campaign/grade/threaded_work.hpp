@@ -32,7 +32,7 @@ RunPlan plan_for_threads(RunPlan plan, bool is_live);
 
 class ThreadedSubmission {
  public:
-  // `folder` was prepared by `take_in`. `lab` is borrowed. Throws EnvironmentError.
+  // `folder` was prepared by `build_submission`. `lab` is borrowed. Throws EnvironmentError.
   ThreadedSubmission(const Lab& lab, const std::filesystem::path& folder);
 
   // Returns the item's runners. They may throw `HostCannotRun`, and this object must outlive them.
@@ -44,6 +44,8 @@ class ThreadedSubmission {
           const std::filesystem::path& output) const;
 
  private:
+  // Writes the seed's plan to a file named after its digest, unless it exists, and returns the
+  // path.
   std::filesystem::path plan_file(const LabItem& item, std::uint64_t seed) const;
 
   const Lab& lab_;

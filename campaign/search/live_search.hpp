@@ -78,17 +78,31 @@ class LiveSearch final : public Strategy {
     bool is_suspicious = false;
   };
 
+  // Returns the smoke test, and also the sync test if the two may run at the same time.
   std::vector<RunRequest> opening_tests();
+  // Returns the next run that tests a clock speed or stalls, or none once the speed is chosen.
   std::vector<RunRequest> next_probe();
+  // Records how long a restart took, and excludes disk and power faults if they cannot work.
   void learn_from_sync_test(const Trial& trial);
+  // Passes the measured start times to `variation_`, and creates `speed_` from the smoke test.
   void choose_pace();
+  // Collects the logged errors and the time of any run, and counts one that was stopped for a
+  // symptom.
   void observe(const Trial& trial);
+  // Adds the run's real time to `times_`, split by activity.
   void note_time(const Trial& trial);
+  // Drops the activity check if it only lacks a successful CAS, and one has succeeded in another
+  // run.
   void excuse_missing_cas(RunResult& result);
+  // Returns whether a finding of this name has been recorded or is awaiting its control runs.
   bool is_known_symptom(const std::string& symptom) const;
+  // Records for the report what the run exercised, its warnings, and why it was unknown if it was.
   void note_coverage(const Trial& trial);
+  // Turns off fast clocks, or else stalls, for later runs. Requires an unconfirmed finding.
   void avoid_instrument_of(const Trial& trial);
+  // Calls `progress_` with the current report and the names of the new findings.
   void announce(const Tally& tally);
+  // Returns why the runs that may outlast the budget must stop, if they must.
   Stop reason_to_end_overtime() const;
   LiveSearchReport report() const;
   void add_not_exercised(LiveSearchReport& report) const;

@@ -70,8 +70,12 @@ class OrderTree final : public sim::Chooser {
     std::bitset<max_steps> before;  // the steps that happen before it
   };
 
+  // Builds the state after the last step, with its sleep set and the first steps to try.
   Level next_level(std::span<const sim::OfferedStep> offered) const;
+  // Computes which steps happen before step `second`, and calls `reverse` for each that races it.
   void find_races(std::size_t second);
+  // Schedules a step at level `first` that lets `second` go first, unless one is scheduled or
+  // asleep.
   void reverse(std::size_t first, std::size_t second);
   void note_nondeterminism(std::string what);
 

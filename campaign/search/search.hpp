@@ -81,8 +81,11 @@ class TacticScheduler {
     double work = 0;
     double runs = 0, under_way = 0;
   };
+  // Returns the tactic's `thinned_length`, limited to the range from `shortest_` to 1.
   double length_of(std::size_t way) const;
+  // Returns the tactic's mean work per run, estimated from its length until one has finished.
   double mean_work(std::size_t way) const;
+  // Returns the tactic that would have the least work, relative to its share, after one more run.
   std::size_t next_by_share() const;
 
   double shortest_;

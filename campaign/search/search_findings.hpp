@@ -54,10 +54,13 @@ class Reproduction {
 
  private:
   std::size_t best_index() const;
+  // Returns the number of faults in the candidate's example, or SIZE_MAX if that run was cancelled.
   std::size_t size_of(std::size_t candidate) const;
   std::optional<std::size_t> next_to_confirm() const;
+  // Counts and returns another attempt with the candidate's plan, with the full wait for liveness.
   Attempt repeat(std::size_t candidate);
   RunPlan plan_without_faults(const Candidate& candidate) const;
+  // Returns a plan that scripts a random few of the faults that preceded the example's failure.
   RunPlan smaller_plan(const Candidate& candidate, Random& random) const;
 
   Finding finding_;
@@ -102,7 +105,9 @@ class SearchFindings {
     std::size_t candidate = 0;
   };
 
+  // Returns the entries in the order of `report`.
   std::vector<const Entry*> ranked() const;
+  // Returns the finding that is probably the root cause of this one, or nullptr.
   const Entry* cause_of(const Entry& entry) const;
   // Returns the finding that most needs another attempt, or nullptr if none does.
   const Entry* neediest() const;

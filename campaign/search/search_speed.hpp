@@ -29,6 +29,7 @@ class SearchSpeed {
   // Returns the settings to try next, or nothing once the speed is chosen.
   std::optional<Probe> next_probe() const;
   void learn_from_probe(const Trial& probe);
+  // Halves the speed, unless it is fixed, if most recent runs were short of CPU.
   void learn_from_run(const RunRecord& record);
   // Goes back to normal speed after this unconfirmed finding. Returns false if the speed is fixed.
   bool distrust_fast_clocks(const Finding& finding);
@@ -41,7 +42,9 @@ class SearchSpeed {
   const std::string& note() const { return note_; }
 
  private:
+  // Returns the probe's first warning of a kind that the normal run lacked, or an empty string.
   std::string new_warning(const Trial& probe) const;
+  // Describes how the probe did worse than the normal run, or returns an empty string.
   std::string misbehavior(const Trial& probe) const;
 
   RunResult normal_;

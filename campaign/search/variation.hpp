@@ -72,8 +72,9 @@ class PlanVariation final : public FaultVariation {
 
   // The following functions return fully resolved plans.
   RunPlan smoke_test(std::uint64_t seed) const;  // short, without faults, with default options
-  // The same with slow syncs on all nodes, which shows whether the system syncs at all. It ends
-  // with a restart of one node. Nothing if no plan would have a power failure.
+  // The smoke test with slow syncs on all nodes, which shows whether the system syncs at all. It
+  // ends with a restart of one node, unless kills are left out or the target is an application.
+  // Nothing if no plan would have a power failure.
   std::optional<RunPlan> sync_test(std::uint64_t seed) const;
   // The smoke test with fast clocks, and with the briefest stalls if `has_stalls`.
   RunPlan speed_test(std::uint64_t seed, int speed, bool has_stalls) const;
@@ -86,23 +87,35 @@ class PlanVariation final : public FaultVariation {
   // Returns whether the user left this setting unspecified.
   bool is_unspecified(PlanMember setting) const { return !asked_.is_given(setting); }
   RunPlan resolved(RunPlan plan) const;
+  // Returns the user's unresolved plan with this seed and without its expected verdict.
   RunPlan seeded(std::uint64_t seed) const;
   // Applies the change if the plan can still be run with it.
   void try_change(RunPlan& plan, const std::function<void(RunPlan&)>& change) const;
 
+  // For an application, returns a long run with link faults, kills and pauses on one call in 16.
   std::optional<RunPlan> with_long_faults(std::uint64_t seed);
+  // If the manifest has a progress deadline, returns a run that tests failover on one call in 16.
   std::optional<RunPlan> with_long_partition(std::uint64_t seed);
   void find_groups();
   void find_workloads();
+  // Returns the usable workloads that test SQL isolation; none unless the client speaks SQL.
   std::vector<std::string> isolation_workloads() const;
   void set_workload(RunPlan& plan, const std::string& name) const;
+  // Applies `speed_`, reduced under a high load, unless the plan sets a speed or may have
+  // deadlines.
   void set_clock_speed(RunPlan& plan) const;
+  // Sets the number of nodes, unless it is fixed or the plan cannot run with that many.
   void set_nodes(RunPlan& plan, int nodes) const;
+  // Draws the number of nodes and the duration.
   void vary_size(RunPlan& plan, bool is_light, Random random) const;
+  // Returns whether the user's script, challenge or limits forbid changing the load.
   bool has_own_load() const;
+  // Draws the workload, its options, the rate and the number of clients.
   void vary_load(RunPlan& plan, bool is_light, Random random) const;
   void vary_faults(RunPlan& plan, Random random);
+  // Adds the fault group whose turn it is, and a second one that has seldom been paired with it.
   void choose_pair(RunPlan& plan, Random random);
+  // Adds either all kinds of the group to the plan, or a random one with random parameters.
   void add_group(RunPlan& plan, const FaultGroup& group, Random& random) const;
   void vary_timing(RunPlan& plan, Random random) const;
 

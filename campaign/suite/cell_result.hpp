@@ -36,9 +36,8 @@ std::optional<CellResult> recover_cell_result(const PlannedCell& cell,
 // Returns whether the run is valid although its plan expects another verdict.
 bool misses_plan_expectation(const CellResult& result);
 
-// Compares a run with the expectation, and sets the result's `standing`, `reason` and
-// `fingerprint`. The suite's expectation overrides the plan's. `today`, such as "2027-03-01", is
-// for quarantines.
+// Compares a run with the expectation, and sets the result's `status`, `reason` and `fingerprint`.
+// The suite's expectation overrides the plan's. `today`, such as "2027-03-01", is for quarantines.
 void assess(CellResult& result, const Expectation& expectation, std::string_view today);
 
 }  // namespace faultrig

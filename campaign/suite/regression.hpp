@@ -19,8 +19,8 @@ namespace faultrig {
 // Throws UsageError.
 void add_regression_seeds(std::string_view toml, const std::string& file, Suite& suite);
 
-// Returns the text to append to seeds.toml, whose content is `toml`: an entry for each simulated
-// cell with an anomaly whose seed is not listed yet.
+// Returns the text to append to seeds.toml, whose content is `toml`: an entry for each
+// deterministic cell with an anomaly whose seed is not listed yet.
 std::string new_regression_seeds(std::string_view toml, const std::string& file,
                                  const SuiteResults& results);
 

@@ -66,12 +66,16 @@ class SuiteRun {
   void start_what_fits();
   bool has_time_for(const PlannedCell& cell) const;
   unsigned free_cores() const;
+  // Returns whether the cores that the cell needs are free, and the remote hosts if it uses them.
   bool fits(const PlannedCell& cell) const;
   bool is_live_running() const;
+  // Returns the cell with its seed advanced past those that missed the expected anomaly.
   PlannedCell next_try(std::size_t number) const;
   // Counts an attempt. Returns false if the cell had finished before the suite was resumed.
   bool begin(std::size_t number);
+  // Launches the cell's `faultrig run` as a child process.
   void start(std::size_t number);
+  // Returns whether a forked worker runs the cell, rather than a command of its own.
   bool is_simulated_here(std::size_t number) const;
   // Returns whether to start another worker for `simulated_` before the cell `waiting_[place - 1]`.
   bool needs_another_worker(std::size_t place) const;
@@ -80,17 +84,22 @@ class SuiteRun {
   std::size_t gather_simulated(std::size_t number, std::size_t place);
   void start_worker();
   void requeue(std::size_t number);
+  // Handles the exit of a child, which is a worker or a single cell's process.
   void take(const ChildProcesses::Ended& ended, Started& started);
   void handle_worker_exit(const ChildProcesses::Ended& ended, Started& started);
   void take_results_of(SimulationWorker& copy);
   void handle_cell_exit(std::size_t number, const EndedRun& ended, bool is_stopped);
-  // Handles the result of a run that was completed.
+  // Passes a result to `keep`, or retries the cell after an environment error. Throws
+  // EnvironmentError if the run failed and the disk is full.
   void take_result(CellResult result, std::size_t number);
+  // Requeues the cell if `has_more_seeds`. Otherwise assesses the result, adds it to the journal,
+  // and removes the run folder unless it is wanted.
   void keep(CellResult result, std::size_t number);
   // Returns whether the cell missed an expected anomaly and has seeds left to try.
   bool has_more_seeds(const CellResult& result, std::size_t number) const;
   // Returns whether to keep the run folder. Requires that `assess` was called on the result.
   bool deserves_folder(const CellResult& result) const;
+  // Calls `stop_all` after a cancellation or once the deadline has passed.
   void stop_if_asked();
   void stop_all();
   // Moves unclaimed simulated cells back to `waiting_`, so workers exit after their current cell.

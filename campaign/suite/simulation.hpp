@@ -76,6 +76,7 @@ class SimulatedCellQueue {
   struct Claims {
     std::array<std::atomic<bool>, max_cells> is_taken;  // by position in `numbers_`
   };
+  // Returns the number of positions to visit in all passes together.
   std::size_t places() const { return size() * (claims_ ? SeedPriorities::ranks : 1); }
 
   std::vector<std::size_t> numbers_;
