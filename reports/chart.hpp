@@ -21,7 +21,8 @@ namespace faultrig {
 
 // Draws the whole run: fault bands, throughput, latency, any clock skew, and a lane for each node.
 // A lane shows responses as a histogram, failed and indeterminate operations as ticks, and the
-// operations of the counterexample. Returns an empty string if there are no operations.
+// operations of the counterexample. Returns an empty string if there are no operations or they have
+// no times.
 std::string overview_chart(const Report& report);
 
 // An arrow between two operations, given by their event indices. It shows why one precedes the

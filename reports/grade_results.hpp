@@ -63,8 +63,8 @@ struct Grade {
   int ungraded_points() const;  // the points of the items that are still ungraded
 };
 
-// Returns a summary like "17 of 20 points, 1 item lost, 1 note for staff". It also mentions
-// ungraded points, and items that had time for only some of their seeds.
+// Returns a summary like "17 of 20 points, 1 item invalid, 1 note for staff". It also mentions
+// ungraded points, the staff's decisions, and the share of seeds that ran if not all did.
 std::string summary_of(const Grade& grade);
 // Returns the full feedback on a failed or ungraded item: reason, explanation, hint and command.
 std::string explanation_of(const ItemGrade& item);

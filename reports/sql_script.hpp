@@ -18,6 +18,7 @@ struct SqlReproduction {
   int failures = 0;  // how many of the repetitions showed it
 };
 
+// Returns the statements to type by hand, with each one's session and result in comments.
 std::string sql_script(const SqlReproduction& found, const SqlSetup& setup);
 // Returns a shell script that runs the schedule. The script exits with 1 if the server responds as
 // it did in the recorded execution, with 0 if it does not, and with 2 if it cannot be reached.

@@ -20,13 +20,14 @@ std::string seconds(Time time);  // "3.210 s"
 std::string seconds_between(Time from, Time to);
 std::string until(const std::optional<Time>& time);               // "6.000 s", or "the end"
 std::string counted(std::uint64_t count, std::string_view noun);  // "1 read", "2 reads"
-// Joins items as an English list: "n1", "n1 and n2", "n1, n2 and n3".
+// Joins items as an English list: "n1", "n1 and n2", "n1, n2 and n3"; "nothing" if there are none.
 std::string listed(const std::vector<std::string>& words);
 // The length in bytes beyond which reports shorten a value.
 inline constexpr std::size_t longest_value = 160;
 // Formats a value, such as nil, 3 or "a". A long one is shortened in the middle.
 std::string value_words(const Value& value);
-std::string capital(std::string text);  // capitalizes the first letter
+// Capitalizes the first letter, unless the first word is a name such as "n1" or "txn.vote".
+std::string capital(std::string text);
 // Removes trailing remarks in parentheses: "n1 takes write 5 (it has [3,1])" becomes "n1 takes
 // write 5".
 std::string without_asides(std::string text);

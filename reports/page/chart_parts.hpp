@@ -45,6 +45,7 @@ void put_text(std::string& out, double x, double y, std::string_view css, std::s
 // Draws a band over the time in which a fault was active, with a tooltip that describes it.
 void put_band(std::string& out, const Scale& scale, const FaultRecord& fault, std::string_view css,
               double top, double height);
+// Draws vertical grid lines from `top` to `bottom`, with their times below.
 void put_axis(std::string& out, const Scale& scale, double top, double bottom);
 // The height of the strip that `put_fault_strip` draws.
 inline constexpr double strip_height = 16;

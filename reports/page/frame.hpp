@@ -19,8 +19,8 @@ std::string page_foot(const std::string& payload);
 // <section>.
 std::string list_page(std::string_view title, std::string_view style, const std::string& banner,
                       const std::string& body);
-// Returns the colored banner of a page. `css` is "valid", "unknown" or "invalid". It escapes the
-// texts.
+// Returns the colored banner of a page. `css` is "valid", "unknown", "invalid" or "neutral". It
+// escapes the texts.
 std::string page_banner(std::string_view css, std::string_view word, std::string_view lead,
                         std::string_view details);
 // Shortens a timestamp like "2026-12-20T07:02:11Z" to "2026-12-20 07:02".

@@ -28,7 +28,7 @@ struct RunFilter {
   std::string search_terms;  // search terms, all of which must occur in a run's summary
   std::string state;
   std::string target;
-  std::size_t page = 0;  // the page number; each has 100 runs
+  std::size_t page = 0;  // the page number, from 0; each has 100 runs
 };
 
 // Returns the list of the runs that match the filter. `runs` are those in `folder`, the newest

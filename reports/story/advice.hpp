@@ -22,8 +22,8 @@ struct WayOn {
 };
 
 // Returns the command that reproduces the run. A deterministic run repeats exactly. A live one
-// repeats its choices but not its timing, so the command makes as many attempts as the anomaly's
-// rate requires. Requires a record with `repeat_with`.
+// repeats its choices but not its timing, so for an anomaly the command makes three times the
+// plan's expected attempts, within fixed bounds. Requires a record with `repeat_with`.
 WayOn way_to_repeat(const Report& report);
 // Returns a command for many runs like this valid one, with the confidence that they would give.
 // Returns nullopt for other verdicts, planted bugs and plans that expect several attempts.

@@ -62,6 +62,7 @@ Anomaly classify_register_anomaly(const NotLinearizable& evidence,
 Anomaly classify_lock_anomaly(const NotLinearizable& evidence,
                               std::span<const Operation> operations);
 
+// Builds an `Anomaly` from its fields; it classifies nothing.
 Anomaly anomaly_of(Shape shape, std::string title, std::vector<Sentence> sentences,
                    const Operation& culprit);
 

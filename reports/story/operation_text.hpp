@@ -28,6 +28,7 @@ struct Sentence {
   std::string_view marks;
 };
 
+// Returns whether `f` is "read" or "get". A read-only transaction does not count.
 bool only_reads(const Operation& operation);
 // Returns whether this is a cas that completed with `false`, and so changed nothing.
 bool is_cas_mismatch(const Operation& operation);

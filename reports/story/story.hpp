@@ -89,7 +89,7 @@ struct Story {
 Story tell(const Report& report);
 
 // These render the explanation as plain text of at most 98 columns, except for drawings. A valid
-// run takes one line.
+// run takes one line, plus any warnings about failed requests.
 std::string story(const Report& report);
 std::string story(const Report& report, const Story& explanation);
 // Returns the verdict in one sentence (Story::lead).

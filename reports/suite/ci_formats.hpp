@@ -12,9 +12,10 @@ namespace faultrig {
 // `folder` is the suite's folder relative to the working directory, from which CI systems resolve
 // attachments.
 //
-// An anomaly is a failure whose body has the whole explanation, since GitLab shows nothing else. An
-// inconclusive cell is an error, or skipped if the gate allows it. Quarantined cells and those that
-// were not run are skipped too. Cells of other shards are left out, so that no case appears twice.
+// An anomaly is a failure whose body has the whole explanation, since GitLab shows nothing else. A
+// missing anomaly is a failure and an inconclusive cell is an error, or they are skipped if the
+// gate allows them. Quarantined cells and those that were not run are always skipped. Cells of
+// other shards are left out, so that no case appears twice.
 std::string suite_junit(const SuiteResults& results, const std::string& folder);
 
 // Returns the results in TAP 14, the Test Anything Protocol.

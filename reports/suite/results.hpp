@@ -1,8 +1,8 @@
 // The results of a suite, from which all of its reports are made. A cell is one entry of the
 // suite's test matrix.
 //
-// suite.json holds the same data: a small header, and then one line for each cell, in the order of
-// the suite's file. A cell that passed takes about 400 bytes.
+// suite.json holds the same data: a small header, and then one line for each cell, sorted by id. A
+// cell that passed takes about 400 bytes.
 #pragma once
 
 #include <cstdint>
@@ -93,6 +93,7 @@ struct SuiteResults {
 bool cell_id_less(std::string_view a, std::string_view b);
 
 // Returns whether this outcome is tolerated, because the cell is quarantined or the gate allows it.
+// It is false for `not_run`, whatever the gate says.
 bool is_tolerated_status(CellStatus standing, const Gate& gate);
 
 // Returns the number of cells with this outcome.
