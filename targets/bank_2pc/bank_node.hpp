@@ -162,9 +162,11 @@ class BankNode final : public Node {
   // client_requests.cpp
   void on_request(const Message& message);
   void answer_ok(const Task& task);
+  // Replies with the error for `why`; `Answer::yes` means a timeout, and `repeated` gets a success.
   void answer_refused(const Task& task, Answer why);
 
   // coordinator.cpp
+  // Starts one attempt at the request under a new TxId, and sends its first messages.
   void begin(Task task);
   Prepare prepare_for(Place participant, const TxId& tx, const Attempt& attempt) const;
   // Sends the current stage's message to the participants that have not replied.
@@ -173,12 +175,14 @@ class BankNode final : public Node {
   void announce(const TxId& tx);
   // Aborts the transaction, or releases a read's locks. Returns the request, for a retry or reply.
   Task give_up(TxId tx);
+  // Schedules a retry after a conflict if tries and time are left, and otherwise replies at once.
   void try_again_or_refuse(Task task, Answer why);
   void set_retry_timer();
   void on_retry_timer();
   // Aborts the undecided transactions that are past their deadlines.
   void give_up_late(std::map<TxId, Attempt>& attempts);
   void send_again(std::map<TxId, Attempt>& attempts);
+  // Returns whether the attempt is past its deadline and still undecided.
   bool is_late(const Attempt& attempt) const;
   // Records a participant's reply and returns its transaction, or null if no reply was expected.
   Attempt* take_answer(Place from, const TxId& tx, Stage stage);
@@ -187,11 +191,14 @@ class BankNode final : public Node {
 
   // participant.cpp
   static LockRequest locks_of(const Prepare& prepare);
+  // Requests the locks, and calls `on_turn` now or when the wait ends.
   void lock(LockRequest request, std::optional<Prepare> prepare);
   // Continues a prepare (or a read, if `prepare` is empty) whose locks were granted or denied.
   void on_turn(const TxId& tx, const std::optional<Prepare>& prepare, bool is_granted);
+  // Calls `on_turn` for each transaction whose wait for locks has ended.
   void serve_waiters();
   void release(const TxId& tx);
+  // With the locks held, checks the balances, then votes no or logs the Prepare and votes yes.
   void prepare(const Prepare& message);
   // Votes no, and remembers the vote so that a duplicate Prepare gets the same one.
   void turn_down(const TxId& tx, Answer why);
@@ -201,6 +208,7 @@ class BankNode final : public Node {
   void handle(Place from, const Decide& message);
 
   // reads.cpp
+  // Sends the local balances to a read that has got its locks, and sets when they expire.
   void grant_read(const TxId& tx);
   void expire_grants();
   void handle(Place from, const ReadLock& message);
@@ -213,6 +221,7 @@ class BankNode final : public Node {
   void look_after_doubts();  // asks the coordinator, and later the peers, for overdue decisions
   void recover_in_doubt();
   void handle(Place from, const Ask& message);
+  // Tells a peer the outcome if it is known. If this node has not voted yes, it aborts first.
   void answer_as_participant(Place to, const TxId& tx);
 
   // persistence.cpp
@@ -220,10 +229,14 @@ class BankNode final : public Node {
   // Applies the record, buffers it for the disk and returns its log position. With `is_kept` false
   // (a planted bug), it only applies the record and returns 0.
   std::uint64_t write(const Record& record, bool is_kept = true);
+  // Sends the message once its log record is durable, which may be at once.
   void when_durable(Held held);
   // Sends a held message whose record is now durable.
   void let_go(const Held& held);
+  // Writes the buffered records, or a snapshot, if someone waits for them and no write is in
+  // flight.
   void flush();
+  // Replaces the log file with a snapshot of the ledger.
   void replace_file();
   // Returns whether this incarnation's number is durable, so that the node may serve requests.
   bool is_open() const { return durable_ > 0; }

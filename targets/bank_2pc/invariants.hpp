@@ -59,6 +59,7 @@ class Invariants final : public ClusterObserver {
 
   // Atomic commitment and locking.
   static Facts facts_of(const BankNode& node, const TxState& course);
+  // Reports a commit for which some participant has not voted yes.
   void check_votes(const BankNode& node, const TxId& tx, const TxState& course, const char* who);
   void on_vote(const BankNode& node, const Deed& deed, TxState& course);
   void on_commit(const BankNode& node, const TxId& tx, TxState& course);
@@ -67,10 +68,12 @@ class Invariants final : public ClusterObserver {
   void check_locks(const BankNode& node, const Prepare& prepare, const char* when);
 
   // Client requests, balances and termination.
+  // Checks that a request commits as only one transaction, and not after a definite failure.
   void on_decision(const Deed& deed, const std::string& request);
   void check_read(const Message& reply, const Value& balances);
   void check_balances(const BankNode& node, const TxId& tx);
-  // Reports transactions that are still in doubt long after all faults were healed.
+  // Reports transactions that are still in doubt long after all faults were healed, and locks that
+  // have outlived their transaction.
   void check_termination(const BankNode& node);
 
   Findings findings_;

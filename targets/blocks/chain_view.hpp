@@ -31,6 +31,7 @@ class ChainView {
   void add(const Block& block);
   // Follows parent links from `id` and returns the first unknown block, if there is one.
   std::optional<BlockId> first_missing_ancestor(BlockId id) const;
+  // Counts the vote, and takes its source to be justified without further proof.
   void add_vote(Place voter, const Vote& vote);
 
   BlockId head() const { return head_; }
@@ -45,6 +46,7 @@ class ChainView {
 
  private:
   void choose_head();
+  // Justifies the target of each link with a quorum, and updates the finalized checkpoint and head.
   void justify();
 
   std::size_t quorum_;

@@ -95,6 +95,7 @@ class CausalNode final
  private:
   friend ClusterNode;
   void on_start(const Start& start);
+  // Makes a durable write visible and, if it is local, acknowledges and broadcasts it.
   void on_safe(const SharedWrite& write, const std::optional<Message>& request);
   void append(const SharedWrite& write, std::optional<Message> request = std::nullopt);
   // Makes the first `end` writes of the log visible to clients.
@@ -105,6 +106,7 @@ class CausalNode final
   void read(const Message& request, const Value& body);
   void write(const Message& request, Change change);
   void acknowledge(const Message& request, const Write& write);
+  // Returns the clock of the writes that a new local write depends on, durable or not.
   VectorClock dependencies() const;
   Stamp next_stamp() const;
   // Replies, and adds the clock of the visible writes if the request has a `seen` field.
@@ -112,10 +114,13 @@ class CausalNode final
 
   // broadcast.cpp
   void handle(NodeIndex from, const NewWrite& message);
+  // Delivers a peer's write, buffers it until it is deliverable, or drops it if it is known or the
+  // buffer is full.
   void receive(const SharedWrite& write);
   // Returns whether the write is the next one from its origin (FIFO order).
   bool is_next(const Write& write) const;
   bool is_deliverable(const Write& write) const;
+  // Appends a peer's write to the log; clients see it only once it is durable.
   void deliver(const SharedWrite& write);
   void deliver_buffered();
 

@@ -58,6 +58,7 @@ class Invariants final : public ClusterObserver {
     Sequence acknowledged = 0;  // its last local write that was acknowledged to a client
     std::uint64_t exchanges = 0;
     std::int64_t life = 0;
+    // Appends the write to `log`, and updates `clock` and `latest_stamp`.
     void take(const SharedWrite& write);
   };
   // A node after a step, together with its previously observed state.
@@ -66,8 +67,11 @@ class Invariants final : public ClusterObserver {
     Seen& seen;
   };
 
+  // Handles a node's start: calls `check_survived`, and rebuilds `seen` from the recovered log.
   void begin_life(const Step& step);
+  // Applies the newly visible writes to the expected store, and compares the node's store with it.
   void follow_shown(const Step& step);
+  // Checks that the node has every write that its last anti-entropy peer reported.
   void check_exchange(const Step& step);
 
   // These check a write that the node has just logged. `step.seen` does not include it yet. They

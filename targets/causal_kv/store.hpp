@@ -80,6 +80,7 @@ class WriteLog {
     Sequence sequence = 0;
     std::size_t at = 0;
   };
+  // Returns the log index of the first write that `known` lacks, or the log's size.
   std::size_t first_missing(const VectorClock& known) const;
 
   std::vector<SharedWrite> writes_;

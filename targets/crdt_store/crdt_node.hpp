@@ -109,8 +109,11 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Pend
   std::optional<Update> parse_update(const Value& body) const;
 
   // State-based replication
+  // Returns the delta for a local update, and advances this replica's own counts and tags.
   Objects delta_of(const Update& update);
+  // Merges a durable delta into the visible state, and keeps it until all peers acknowledge it.
   void merge_delta(const Objects& delta);
+  // Sends the deltas that the peer has not acknowledged, or the full state before its first Ack.
   void send_state(Place peer);
   void handle(Place from, const State& message);
   void handle(Place from, const Ack& message);
@@ -120,6 +123,7 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Pend
   void handle(Place from, const OperationBroadcast& message);
   void handle(Place from, const Digest& message);
   void handle(Place from, const Missing& message);
+  // Buffers a peer's operation unless it is known, and logs all that have become deliverable.
   void receive(const Operation& operation);
   bool is_deliverable(const Operation& operation) const;
   void apply(const Operation& operation);

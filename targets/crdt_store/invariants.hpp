@@ -25,6 +25,7 @@ class Invariants final : public ClusterObserver {
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
 
  private:
+  // Reports owner-counts if `other` has a higher count for `owner` than `owner` itself.
   void compare_slots(const CrdtNode& owner, const CrdtNode& other);
 
   Findings findings_;

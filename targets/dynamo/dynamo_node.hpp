@@ -161,18 +161,24 @@ class DynamoNode final : public Node {
   // Returns the request's context: empty if it has none, and nullopt if it is invalid.
   static std::optional<Context> context_in(const Value& body);
   void change_members(const Message& request, bool joins);
+  // Sends the client the result of a request that has its quorum, and enters the closing phase.
   void answer(Operation& operation);
   Value::Map read_answer(const Operation& operation) const;
   void refuse(const Message& request, ErrorCode code, std::string_view why);
 
   // coordination.cpp
+  // Starts coordinating a validated client request.
   void begin(Kind kind, const Message& request);
   // Sends Fetch to those of `nodes` that have not replied yet.
   void ask(const Operation& operation, const std::vector<NodeIndex>& nodes);
   void handle(NodeIndex from, const Fetched& message);
+  // Continues after the read quorum: a write stores its version, and a read repairs stale owners.
   void on_fetched(Operation& operation);
+  // Sends the read's result to `node` if it is an owner whose reply was stale.
   void repair(Operation& operation, NodeIndex node);
+  // Creates the write's version, with `seen` as its causal past, and sends it to the owners.
   void store_new(Operation& operation, const Context& seen);
+  // Sends Store with the operation's `outgoing` versions to these nodes.
   void store(const Operation& operation, const std::vector<NodeIndex>& nodes);
   void handle(NodeIndex from, const Stored& message);
   bool has_read_quorum(const Operation& operation) const;
@@ -188,7 +194,10 @@ class DynamoNode final : public Node {
   void set_look_timer();
   // Retries or replaces the nodes that have not replied, or fails the request after its deadline.
   void look_again(Operation& operation);
+  // Keeps a hint for each owner that has not stored the write and, until the client has its reply,
+  // asks a stand-in to keep one too.
   void replace_silent_owners(Operation& operation);
+  // Returns whether the operation can be dropped, which may be later than the client's reply.
   bool is_over(const Operation& operation) const;
 
   // replica.cpp
@@ -202,10 +211,12 @@ class DynamoNode final : public Node {
   // Returns `versions` without tombstones that were already collected, and tells `from` about
   // those.
   Versions without_remains(const Value& key, const Versions& versions, NodeIndex from);
+  // Overwrites the slot in memory, and returns the disk write that will make it durable.
   PersistId set(const Slot& slot, Versions versions);
   // Returns the disk write that will make all changes so far durable.
   PersistId all_safe_with() const { return dirty_.empty() ? written_ : written_ + 1; }
   void send_when_safe(PersistId batch, NodeIndex to, PeerMessage message);
+  // Submits the changes to the disk, or rewrites the file, unless a write is in flight.
   void write_out();
   // Encodes the whole state, or only what has changed if `all` is false.
   std::string records(bool all) const;
@@ -213,6 +224,7 @@ class DynamoNode final : public Node {
 
   // handoff.cpp
   void on_handoff_timer();
+  // Drops a hint that its owner has stored, unless it has changed since it was sent.
   void on_delivered(const std::pair<Slot, std::uint64_t>& delivery);
   void handle(NodeIndex from, const MembersAre& message);
   // Hands over the copies whose owners have changed.
@@ -224,6 +236,7 @@ class DynamoNode final : public Node {
   void on_sync_timer();
   void handle(NodeIndex from, const TreeHashes& message);
   void handle(NodeIndex from, const LeafEntries& message);
+  // Returns the local versions of the keys in these leaves that both this node and `peer` own.
   std::map<Value, Versions> entries_of(const std::set<std::size_t>& leaves, NodeIndex peer) const;
   void update_trees(const Value& key, const Versions& before, const Versions& after);
 
@@ -231,10 +244,12 @@ class DynamoNode final : public Node {
   void watch_grave(const Value& key, const Versions& versions);  // schedules or cancels collection
   // Asks for confirmation of the tombstones that are due, and collects the confirmed ones.
   void visit_graves();
+  // Sends Entomb to the nodes that have not confirmed the tombstone in this round.
   void ask_about(const Value& key, Grave& grave);
   void handle(NodeIndex from, const Entomb& message);
   void handle(NodeIndex from, const Entombed& message);
   void handle(NodeIndex from, const Collected& message);
+  // Drops the local replica and the hints that the tombstone covers, and notes it in `remains_`.
   void forget(const Value& key, const Versions& tombstone);
   // Returns whether this node is coordinating a request for the key.
   bool is_busy_with(const Value& key) const;

@@ -52,6 +52,7 @@ class Invariants final : public ClusterObserver {
   // Returns whether `version` is a tombstone. Reports a violation if a node still has what it
   // deleted.
   bool may_forget(const DynamoNode& node, const Value& key, const Version& version);
+  // Reports a version that is back in the node's replica after it was overwritten or deleted.
   void check_new(const DynamoNode& node, const Value& key, const Held& before, const Held& now);
   // Returns whether the node has the version, or one that supersedes it.
   bool has(NodeIndex node, const Value& key, const Version& version) {
@@ -62,8 +63,11 @@ class Invariants final : public ClusterObserver {
 
   // Checks of client requests, in the same file.
   void check_made(const DynamoNode& node, const Operation& operation);
+  // Notes which of the versions that a read must reflect are on the coordinator's own disk.
   void on_begun(const DynamoNode& node, const Message& request);
+  // Checks that an acknowledged write is durable on W nodes, and records it for later reads.
   void on_write(const DynamoNode& node, const Operation& operation);
+  // Checks an answered read for read-your-writes and read-repair.
   void on_read(const DynamoNode& node, const Operation& operation);
 
   DynamoConfig config_;

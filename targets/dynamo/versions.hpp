@@ -121,6 +121,7 @@ class Versions {
   std::uint64_t digest() const;       // 0 if empty
   std::string to_string() const;
   Value to_value() const;
+  // Returns nullopt if the value is malformed or has a timestamp above `latest`.
   static std::optional<Versions> from_value(const Value& value, Stamp latest = largest_heard);
 
   friend bool operator==(const Versions& a, const Versions& b) { return a.digest() == b.digest(); }

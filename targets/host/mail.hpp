@@ -40,6 +40,7 @@ class Mail {
   };
 
   void receive(Message message);
+  // Sends the node's status to the runner, or the queued messages to the service, of this name.
   void on_greeting(const std::string& name);
   void to_service(const Message& message);
   void after_latency(std::function<void()> act);

@@ -31,6 +31,7 @@ class TraceFile {
   void flush();
 
  private:
+  // Returns whether the file on disk has a last line without a newline.
   bool ends_within_a_line() const;
 
   std::string file_;

@@ -142,6 +142,7 @@ class ClusterNode : public Node {
       derived().on_request(message);
     }
   }
+  // Calls on_safe() for each entry, in order.
   void act_on(std::vector<typename DurableLog<Record, Context>::Entry>&& safe) {
     for (auto& entry : safe) derived().on_safe(std::move(entry.record), std::move(entry.context));
   }

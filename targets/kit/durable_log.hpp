@@ -96,6 +96,7 @@ class DurableLog {
     if (syncs_) return {};
     return std::exchange(written_, {});
   }
+  // Returns whether no record is waiting to become durable; the file may hold many.
   bool is_empty() const { return waiting_.empty() && written_.empty(); }
 
  private:

@@ -63,6 +63,7 @@ Votes& votes_for(const Ballot& ballot, Tally& tally);
 
 class Ledger {
  public:
+  // Picks a random starting number for requests. Call it whenever the node starts.
   void begin(Random& rng) { clients_.begin(rng); }
   std::int64_t height() const { return std::ssize(chain_) + 1; }  // to be decided next
   std::int64_t last_hash() const { return last_hash_; }
@@ -72,6 +73,7 @@ class Ledger {
   // Adds the request to the pool for future blocks, unless it has been executed.
   void add_pending(const ForwardedRequest& request, NodeTime now);
   bool has_work() const { return !pending_.empty(); }
+  // Returns a block of pending requests, which stay in the pool.
   Block next_block(std::int64_t maker) const;
   // Drops requests that have waited for two seconds, and returns those from this node's clients.
   std::vector<Message> expire_requests(NodeTime now);

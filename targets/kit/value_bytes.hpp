@@ -31,6 +31,7 @@ class ByteReader {
   Value value() { return value(deepest); }
 
   bool good() const { return good_; }
+  // Returns whether all bytes were read without an error.
   bool is_done() const { return good_ && rest_.empty(); }
   std::string_view rest() const { return rest_; }  // the unread bytes
 
@@ -39,6 +40,7 @@ class ByteReader {
   Value value(int depth);
   Value list(int depth);
   Value map(int depth);
+  // Reads an exact number that is stored as text.
   Value digits();
   unsigned char byte();
 

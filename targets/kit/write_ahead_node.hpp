@@ -88,6 +88,7 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
                record);
   }
   void on_safe(const Record&, bool) { ++safe_; }
+  // Sends the held output whose records have become durable.
   void after_input() {
     while (!outbox_.empty() && outbox_.front().first <= safe_) {
       Output word = std::move(outbox_.front().second);

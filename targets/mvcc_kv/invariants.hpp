@@ -1,7 +1,7 @@
 // The invariants of mvcc_kv, each named after the anomaly that it rules out. They look at the first
 // node's log and at client traffic, never at which bugs are switched on.
 //
-// - read-skew: a read returns the key's value at the snapshot that the reply names.
+// - read-skew: no read returns a version older than the snapshot that the reply names.
 // - stale-snapshot: the snapshot includes every commit acknowledged before the request.
 // - lost-update: no other transaction wrote to the write set between snapshot and commit.
 // - write-skew: under serializability, the same holds for the read set.
@@ -100,6 +100,7 @@ class Invariants final : public ClusterObserver {
     acknowledged_ = std::min(acknowledged_, found.last());
   }
 
+  // Reports aborted-read if a write of a definitely failed transaction was logged or read.
   void check_refused(const Transaction& refused, const Message& reply) {
     if (!is_definite(reply.body.integer_or("code", 0))) return;
     for (const Access& access : refused.accesses) {
@@ -115,6 +116,7 @@ class Invariants final : public ClusterObserver {
     }
   }
 
+  // Fills in the transaction's reads, writes and dirty reads, and reports read-skew.
   void check_reads(Transaction& answered) {
     for (const auto& [word, key, value] : answered.accesses) {
       if (word != "r") {

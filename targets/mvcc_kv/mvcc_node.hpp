@@ -75,6 +75,7 @@ class MvccNode final
   Timestamp last_visible() const;
   void on_start(const Start& start);
   void on_timer(TimerId timer);
+  // Sends the message, or handles it at once if `to` is this node.
   void tell(Place to, PeerMessage message);
   void fetch_log() { tell(first, FetchLog{.log_index = log_.size()}); }
   void handle(Place from, const LogBatch& message);
@@ -86,7 +87,10 @@ class MvccNode final
   void handle(Place, const Committed& message) {
     on_decision(message.tx, message.incarnation, true);
   }
+  // Replies to the client, unless the decision is from another incarnation than the snapshot.
   void on_decision(const std::string& tx, std::int64_t life, bool commits);
+  // Once the replica has the snapshot, runs the accesses and sends Commit, or replies if none
+  // writes.
   void read_snapshot(Transactions::iterator at);
   Value read(const Value& key, const Transactions::value_type& reader) const;
   void expire_transactions();
@@ -99,6 +103,7 @@ class MvccNode final
   void refuse_commit(Place node, const std::string& tx);
   void unlock(const std::string& tx);
   void expire_locks();
+  // Logs the new writes as one batch, unless the previous batch is not durable yet.
   void write_out();
   void on_safe(const Write& write, const std::optional<std::vector<Waiter>>& waiters);
   // Sends `node` a batch of durable writes, starting at log index `from`.

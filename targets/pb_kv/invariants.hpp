@@ -30,6 +30,7 @@ class Invariants final : public ClusterObserver {
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
 
  private:
+  // Copies the primary's order of requests, and checks acknowledged-write and exactly-once.
   void follow_primary(const PbNode& primary);
 
   Findings findings_;

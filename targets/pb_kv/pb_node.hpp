@@ -273,11 +273,13 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, WriteContex
   void on_request(const Message& message);
   void forward_to_primary(const std::string& id);
   void handle(Place from, const PrimaryReply& message);
+  // Fails the expired requests, and forwards again those last sent at or before `asked_before`.
   void retry_requests(NodeTime asked_before);
 
   // Server
   Value log_and_execute(const Operation& operation, bool is_last);
   void answer_waiters();
+  // Returns whether the operation is durable here and, after the state transfer, on the backup.
   bool is_safe(const Waiter& waiter) const;
   // Sends the backup a batch of operations, starting at log index `place`.
   void send_to_backup(std::int64_t place);

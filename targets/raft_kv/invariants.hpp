@@ -135,12 +135,15 @@ class Invariants final : public ClusterObserver {
   // Updates the copy `before` to match `now`.
   static void follow(Log& before, const Log& now, const LogChange& change);
   void check_log(const Step& step, const LogChange& change);
+  // Checks log-matching for a new entry.
   void check_appended(const RaftNode& node, Index index);
   void check_truncation(const Step& step, const LogChange& change);
 
   // Membership changes (invariants/leadership.cpp).
   void forget(std::size_t place);  // drops the history of a node that rejoins empty
   void check_members(const Step& step, const LogChange& change);
+  // Checks that a leader changed the members only after committing the previous change and an entry
+  // of its own term.
   void check_change(const Step& step, Index index);
   // Returns the members that the node's log and snapshot prescribe.
   std::vector<NodeNumber> expected_members(const RaftNode& node) const;
@@ -151,15 +154,21 @@ class Invariants final : public ClusterObserver {
     return committed_[static_cast<std::size_t>(index - 1)];
   }
   void check_new_leader(const RaftNode& leader);
+  // Checks that the leaders of later terms have the entry that `node` has just committed.
   void check_later_leaders(const RaftNode& node, Index index);
   Facts why_incomplete(const RaftNode& leader, Index index) const;
+  // Checks that a leader's new commit index is of its own term, and that a majority may have it.
   void check_leaders_commit(const RaftNode& node);
   // Checks that the commit index and the applied index never decrease.
   void check_monotonic_indexes(const Step& step);
+  // Records the first commit of an index, which must be a leader's, and compares later ones with
+  // it.
   void check_committed(const Step& step, Index index);
+  // Describes the committing node's role, and for a follower whether its leader has the entry.
   std::string who_committed(const RaftNode& node, const Entry* entry, Index index) const;
 
   // State machines (invariants/log_safety.cpp).
+  // Applies the newly committed entries to `machine_`, and records its digests after each.
   void replay_commits();
   void check_state(const Step& step);
   Facts how_it_differs(const Step& step, const State& found) const;
@@ -167,12 +176,16 @@ class Invariants final : public ClusterObserver {
   // Client replies (invariants/clients.cpp).
   template <typename Visit>
   static void for_each_object(OperationKind kind, const Value& operation, bool reads, Visit visit);
+  // Returns the object's value in `machine_`, or a digest for the set; nil if it is unset, empty or
+  // a zero counter.
   Value content_of(const ObjectId& place) const;
   const std::vector<Change>& changes_of(const ObjectId& place) const;
+  // Records a committed request, and the new value of each object that it changed.
   void learn_change(Index index, const LogCommand& command);
   void check_read(const OpenRead& read, const Message& reply);
   // Returns whether the object had the value `answer` at index `asked_at` or later.
   bool is_possible(const ObjectId& place, Index asked_at, const Value& answer) const;
+  // Returns the node that took the last step if it sent this reply, and otherwise null.
   const RaftNode* answerer_of(const Message& reply) const;
   Facts explain_uncommitted_ack(const Message& reply) const;
   Facts why_stale(const ObjectId& place, const Value& answer, const Message& reply) const;

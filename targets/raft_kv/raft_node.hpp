@@ -44,6 +44,7 @@ class RaftNode final : public Node {
 
   // For invariants and tests.
   const NodeName& name() const { return name_of(self_); }
+  // Returns the number of members in the configuration in use.
   std::size_t cluster_size() const { return members().size(); }
   bool has_member(NodeNumber place) const { return std::ranges::binary_search(members(), place); }
   const std::vector<NodeNumber>& members() const { return configurations_[in_use_].members; }
@@ -146,6 +147,7 @@ class RaftNode final : public Node {
 
   // election.cpp
   void reset_election_timer();
+  // Returns whether this node leads, or has heard a leader within the minimum election timeout.
   bool heard_leader_recently() const;
   // Returns whether a candidate's log is at least as up-to-date as this one (section 5.4.1).
   bool may_lead(Index last_index, Term last_term) const;
@@ -171,15 +173,20 @@ class RaftNode final : public Node {
   void on_heartbeat_timer();
   // Appends an entry to the leader's log in the current term.
   void append_own(SharedCommand command);
+  // Sends the follower its next entries or the snapshot, unless such a message is outstanding.
   void replicate_to(Peer& peer);
   // Returns the AppendEntries message that follows index `prev`.
   const SharedPeerBody& append_body(Index prev, bool with_entries);
   void send_empty_appends();
+  // Stores all but the first `skip` entries after `prev_index`, and truncates the log at a
+  // conflict.
   void take_entries(const AppendEntries& message, Index prev_index, std::size_t skip);
+  // Refuses an AppendEntries, and tells the leader the conflicting term and where to retry.
   void reject(NodeNumber from, const AppendEntries& message);
   // Lowers the follower's nextIndex after a rejection.
   void back_up(Peer& peer, const AppendReply& message);
   void advance_commit();
+  // Raises the commit index, applies the entries, and takes a snapshot if one is due.
   void commit_to(Index index);
   void apply_committed();
   void handle(NodeNumber from, const AppendEntries& message);
@@ -192,24 +199,35 @@ class RaftNode final : public Node {
 
   // reads.cpp
   bool has_committed_in_own_term() const { return log_.term_at(commit_) == hard_.term; }
+  // Answers the read at once under a lease, and otherwise queues it for a ReadIndex round.
   void request_read(Request request);
   void start_read_round();
   void finish_confirmed_reads();
   void refuse_reads();
   bool uses_lease() const;
   NodeTime lease_clock() const;
+  // Increments `round_`, and notes the time if leases are used. It sends nothing.
   void begin_round();
+  // Starts the lease at the time of the newest round that a majority has acknowledged.
   void renew_lease();
 
   // client_requests.cpp
   void on_client_request(const Message& message);
+  // A leader reads or proposes the request. Another node forwards its own client's request to the
+  // known leader, and refuses anything else.
   void serve(Request request);
+  // Appends the request to the log, unless its session has a reply or too much is uncommitted.
   void propose(Request request);
   void answer(const Request& request, Value reply);
+  // Replies with an error, which is indefinite for a forwarded write, since it may have arrived
+  // twice.
   void refuse(const Request& request, const std::string& why);
+  // Sends `reply` to the client that waits for this entry, or an indefinite error if its term
+  // differs.
   void answer_applied(Index index, Term term, const Value& reply);
   // Sends an indefinite error to the clients that wait for entries `first` to `last`.
   void answer_lost(Index first, Index last);
+  // Fails all requests that were forwarded to the leader: reads definitely, writes indefinitely.
   void give_up_forwarded();
   void handle(NodeNumber from, const Forward& message);
   void handle(NodeNumber from, const ForwardReply& message);
@@ -223,10 +241,13 @@ class RaftNode final : public Node {
   void note_appended(Index index);
   // Rolls back the configurations whose entries were truncated, from index `first` on.
   void note_cut(Index first);
+  // Rebuilds `configurations_` from the snapshot and the log.
   void read_configurations();
+  // Switches to the latest configuration, and as a leader resets the progress of new members.
   void use_configuration();
   // Returns a snapshot's state with the configuration as of `index` added.
   Value with_members(Value state, Index index) const;
+  // Steps down if this node leads and its own removal is committed.
   void leave_if_removed();
 
   // state_trace.cpp
@@ -236,11 +257,15 @@ class RaftNode final : public Node {
   // persistence.cpp
   PersistId write(DiskWrite::Kind kind, std::string bytes, Index through,
                   std::optional<HardState> state);
+  // Returns the term and vote to write to disk; a planted bug omits the vote.
   HardState stored_state() const;
   void persist_state();
+  // Submits the unwritten entries to the disk. A leader skips this while such a write is in flight.
   void write_entries();
+  // Rewrites the log file from the term, vote, snapshot and log in memory.
   void replace_file();
   void forget_durability_from(Index first);
+  // Holds the message until the term, the vote and the log up to `match` are durable.
   void send_when_durable(NodeNumber dest, SharedPeerBody body, Index match = 0);
   void on_persisted(PersistId id);
 

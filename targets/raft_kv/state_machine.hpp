@@ -82,6 +82,7 @@ class StateMachine {
   // Runs the micro-operations in order, each seeing the earlier ones, and fills in the reads.
   template <typename Write>
   Value transact(const Value& accesses, Write write) const;
+  // Applies one "w" or "append" micro-operation to the registers.
   void write_access(const Value::List& access);
 
   Contents registers_;

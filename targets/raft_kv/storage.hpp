@@ -51,7 +51,7 @@ using TakeState = std::function<bool(const Value&)>;
 Recovered recover(
     std::string_view bytes, const TakeState& take_state = [](const Value&) { return true; });
 // Caches the command so that `recover` on this thread need not decode it again. Simulated nodes
-// restart often and all have the same entries. The cache holds the last 4096 commands.
+// restart often and all have the same entries. The cache is emptied when it has 4096 commands.
 void keep_known(const SharedCommand& command);
 
 }  // namespace faultrig::raft_kv

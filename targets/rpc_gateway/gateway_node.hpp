@@ -121,6 +121,7 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
   void on_start(const Start& start);
   void on_timer(TimerId timer);
   void on_request(const Message& request);
+  // Schedules the next retry, and sends the call to the ledger if the circuit breaker allows it.
   void attempt(Pending& pending);
   void handle(Place from, const Result& result);
   // Emits a trace event for spec.lua to check.
@@ -131,6 +132,7 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
   void handle(Place from, const Call& call);
   void on_safe(const Call& call, Place from);
   void apply(const Call& call);
+  // Returns the id by which the ledger detects duplicates of the call.
   CallId key_of(const Call& call) const;
   void reply(Place to, const CallId& id, std::int64_t balance, bool is_refused = false);
 

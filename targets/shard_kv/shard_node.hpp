@@ -68,6 +68,7 @@ struct Master {
       std::tuple(field("changes", &Master::changes), field("shards", &Master::shards));
 
  private:
+  // Returns how many shards are assigned to the group.
   std::int64_t count_of(std::int64_t group) const {
     return std::ranges::count(shards, group, &Assignment::group);
   }
@@ -136,6 +137,7 @@ struct Shards {
       std::tuple(field("latest", &Shards::latest), field("shards", &Shards::shards));
 
  private:
+  // Executes a leave, install or drop command. An outdated one changes nothing, but also succeeds.
   Value::Map move(const std::string& type, const Value& request);
 
   Config config_;
@@ -176,8 +178,11 @@ class ShardNode final : public Node {
   void on_start(const Start& start);
   void on_message(const Message& message);
   void on_client_move(const Message& message);
+  // Makes the named node's whole group join or leave, and replies with an error until that is done.
   void on_member_request(const Message& message, bool joins);
   void on_tick();
+  // Starts the migration of each shard that the master has reassigned, and sends those that are
+  // leaving.
   void move_shards();
   void step_master(const Input& input);
   void step_data(const Input& input);

@@ -274,6 +274,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
 
   // --- phase 1 ---
 
+  // Starts phase 1 with a higher ballot, unless this node leads. Prepare is sent once it is
+  // durable.
   void campaign() {
     reset_election_timer();
     if (leads_) return;
@@ -296,6 +298,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
               {PendingReply::For::proposer, from, message.ballot, message.from});
     reset_election_timer();
   }
+  // Builds the reply to a Prepare, with the commands accepted or executed from `asked.slot` on.
   Promise promise(const PendingReply& asked) const {
     Promise promise{asked.ballot, {}};
     for (auto at = accepted_.lower_bound(asked.slot); at != accepted_.end(); ++at) {
@@ -316,6 +319,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     }
     if (promises_.size() >= quorum(1)) lead();
   }
+  // Becomes the leader, re-proposes the commands found in the promises, and fills gaps with no-ops.
   void lead() {
     leads_ = true;
     leader_ = this->place();
@@ -399,6 +403,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     if (is_it && message.slot > executed_) learn(message.slot, accepted->second.command);
     if (message.ballot >= promised_) leader_ = from;
   }
+  // Records a chosen command, and executes all that no longer follow a gap.
   void learn(Slot slot, const Command& command) {
     learned_.emplace(slot, command);
     for (auto at = learned_.begin(); at != learned_.end() && at->first <= executed_ + 1;
@@ -453,6 +458,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     Slot slot = message.from;
     for (const Command& command : message.commands) learn(slot++, command);
   }
+  // Drops the slots up to `everywhere` from memory, as far as they are durable here.
   void forget(Slot everywhere) {
     log_.erase(log_.begin(), log_.upper_bound(std::min(everywhere, safe_)));
     accepted_.erase(accepted_.begin(), accepted_.upper_bound(std::min(everywhere, safe_)));

@@ -1,7 +1,5 @@
-// The invariants of a Paxos group, checked after every step:
-//
-//   one-value      no two members execute different commands in one slot
-//   same-machine   members that have executed the same slots have the same state
+// The invariant of a Paxos group, one-value: no two members execute different commands in one slot.
+// It is checked after every step. The state machines are compared only by `disagreement`.
 #pragma once
 
 #include <fmt/format.h>
