@@ -20,7 +20,7 @@ namespace faultrig {
 //   p99 < 200ms, errors < 1%, read p95 < 20ms, rate > 100
 //
 // p50, p90, p95, p99, p99.9 and max are latencies of successful requests. `errors` is the fraction
-// of requests that were refused or got no response (see `is_answered`). `rate` is successes per
+// of requests that were refused or whose outcome is unknown. `rate` is successes per
 // second. A leading operation name restricts the limit to that operation. All requests of the main
 // phase count, including those under faults.
 struct ServiceLimit {
