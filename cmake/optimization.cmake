@@ -20,10 +20,9 @@ function(faultrig_precompile name)
   set_target_properties(${name} PROPERTIES FAULTRIG_OPTIONS "${precompile_OPTIONS}")
   target_link_libraries(${name} PRIVATE faultrig_fmt ${precompile_DEPENDS})
   target_precompile_headers(${name} PRIVATE ${common_headers} ${precompile_HEADERS})
-  # `#pragma once` knows a precompiled header by its bytes, so the cache must not overlook a changed comment.
   if(FAULTRIG_CCACHE)
     set_property(TARGET ${name} PROPERTY CXX_COMPILER_LAUNCHER
-                 ${CMAKE_COMMAND} -E env CCACHE_DEPEND=1 ${CMAKE_CXX_COMPILER_LAUNCHER})
+                 sh ${PROJECT_SOURCE_DIR}/cmake/precompile ${CMAKE_CXX_COMPILER_LAUNCHER})
   endif()
 endfunction()
 
