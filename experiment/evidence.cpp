@@ -291,62 +291,65 @@ void doubt_unreadable_keys(std::span<const Operation> operations, const RunRecor
   }
 }
 
-// Such a node responds, so it has recovered, but what became of its data is not known.
+// What the reads of one node showed.
+struct ReadsOfNode {
+  bool has_worked = false, has_worked_after_healing = false;
+  bool may_be_standby = false;  // which may decline all reads
+  // Responses that say that the data is not there, and with `errors` also those of a broken server.
+  std::vector<const Operation*> missing_after_healing, errors;
+};
+
+std::map<std::string, ReadsOfNode> reads_by_node(std::span<const Operation> operations,
+                                                 Time healed) {
+  std::map<std::string, ReadsOfNode> nodes;
+  for (const Operation& read : operations) {
+    if (read.f != "read") continue;
+    ReadsOfNode& node = nodes[read.node];
+    const bool is_after_healing = read.invoke_time >= healed;
+    if (read.outcome == Outcome::ok) {
+      node.has_worked = true;
+      node.has_worked_after_healing |= is_after_healing;
+      continue;
+    }
+    const std::string error = read.error.value_or("");
+    node.may_be_standby |= strings::contains_any(
+        strings::lower_case(error),
+        {"leader", "primary", "master", "standby", "backup", "follower", "witness"});
+    const int status = http_status_in(error);
+    const bool is_missing =
+        is_unreadable_response(error) || error_prefix(error) == "key-does-not-exist";
+    if (is_missing && is_after_healing) node.missing_after_healing.push_back(&read);
+    if (is_missing || status == 200 || status == 404 || status == 500) node.errors.push_back(&read);
+  }
+  return nodes;
+}
+
+// Such a node responds, so it has recovered, but what became of its data is not known. Its setup is
+// suspected only if it failed before the first fault: chance may have sent it no read until then.
 void doubt_unreadable_nodes(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict) {
   constexpr std::size_t min_reads = 5;
   if (record.simulation || !record.connected || !record.plan.has_own_manifest()) return;
-  std::set<std::string> read_before, read_after;
-  std::map<std::string, std::vector<const Operation*>> failed;
-  for (const Operation& read : operations) {
-    if (read.f != "read") continue;
-    const bool is_after_healing = read.invoke_time >= *record.connected;
-    const std::string error = read.error.value_or("");
-    if (read.outcome == Outcome::ok) {
-      (is_after_healing ? read_after : read_before).insert(read.node);
-    } else if (is_after_healing &&
-               (is_unreadable_response(error) || error_prefix(error) == "key-does-not-exist")) {
-      failed[read.node].push_back(&read);
-    }
-  }
-  for (const auto& [node, reads] : failed) {
-    if (reads.size() < min_reads || !read_before.contains(node) || read_after.empty() ||
-        read_after.contains(node)) {
-      continue;
-    }
-    return add_doubt(verdict, {UnknownCause::no_success, "final read"},
-                     fmt::format("unlike other nodes, {} could not be read after healing, so its "
-                                 "data was not checked: {} reads failed, the last with {}",
-                                 node, reads.size(), printable(reads.back()->error.value_or(""))));
-  }
-}
-
-// A standby may decline all reads, but one that only reports errors has probably not been set up.
-void doubt_nodes_never_read(std::span<const Operation> operations, const RunRecord& record,
-                            Verdict& verdict) {
-  constexpr std::size_t min_reads = 5;
-  if (record.simulation || !record.connected || !record.plan.has_own_manifest()) return;
-  std::set<std::string> working;
-  std::map<std::string, std::vector<const Operation*>> failed;
-  for (const Operation& read : operations) {
-    if (read.f != "read") continue;
-    const std::string error = read.error.value_or("");
-    const int status = http_status_in(error);
-    if (read.outcome == Outcome::ok ||
-        strings::contains_any(strings::lower_case(error), {"leader", "primary", "master", "standby",
-                                                           "backup", "follower", "witness"})) {
-      working.insert(read.node);
-    } else if (is_unreadable_response(error) || error_prefix(error) == "key-does-not-exist" ||
-               status == 200 || status == 404 || status == 500) {
-      failed[read.node].push_back(&read);
-    }
-  }
-  for (const auto& [node, reads] : failed) {
-    if (reads.size() < min_reads || working.empty() || working.contains(node)) continue;
-    return add_doubt(verdict, {UnknownCause::no_success, "final read"},
-                     fmt::format("unlike other nodes, {} could never be read, so check its setup: "
-                                 "{} reads failed, the last with {}",
-                                 node, reads.size(), printable(reads.back()->error.value_or(""))));
+  const auto nodes = reads_by_node(operations, *record.connected);
+  const auto any_node = [&](bool ReadsOfNode::*property) {
+    return std::ranges::any_of(nodes, [&](const auto& one) { return one.second.*property; });
+  };
+  const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
+  for (const auto& [name, node] : nodes) {
+    const auto& failed = node.has_worked ? node.missing_after_healing : node.errors;
+    if (failed.size() < min_reads || node.has_worked_after_healing) continue;
+    const bool differs = node.has_worked
+                             ? any_node(&ReadsOfNode::has_worked_after_healing)
+                             : any_node(&ReadsOfNode::has_worked) && !node.may_be_standby;
+    if (!differs) continue;
+    const bool has_never_worked = !node.has_worked && failed.front()->complete_time < first_fault;
+    return add_doubt(
+        verdict, {UnknownCause::no_success, "final read"},
+        fmt::format("unlike other nodes, {} {}: {} reads failed, the last with {}", name,
+                    has_never_worked
+                        ? "could never be read, so check its setup"
+                        : "could not be read after healing, so its data was not checked",
+                    failed.size(), printable(failed.back()->error.value_or(""))));
   }
 }
 
@@ -482,7 +485,6 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     }
     doubt_unreadable_keys(history.operations(), record, service);
     doubt_unreadable_nodes(history.operations(), record, service);
-    doubt_nodes_never_read(history.operations(), record, service);
     doubt_malformed_values(history.operations(), record, service);
     doubt_stopped_updates(history.operations(), record, service);
     doubt_lasting_errors(history.operations(), record, service);

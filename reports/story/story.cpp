@@ -244,6 +244,11 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
         "No fault was injected, so check the requests with faultrig try.");
     if (strings::contains(advice_on_failures(report.operations), "--faults")) return;
   }
+  if (verdict.why == WhyUnknown{UnknownCause::no_success, "final read"} &&
+      strings::contains(advice_on_failures(report.operations), "--duration")) {
+    chapter.suggestions.emplace_back("The node logs may show why these reads failed.");
+    return;
+  }
   chapter.suggestions.emplace_back(
       verdict.checker == checks::activity
           ? advice_on_failures(report.operations)
