@@ -23,8 +23,9 @@ CaseResult case_result(const CellResult& cell, const Gate& gate) {
     case CellStatus::expected:
       return CaseResult::passed;
     case CellStatus::quarantined:
-    case CellStatus::not_run:
       return CaseResult::skipped;
+    case CellStatus::not_run:
+      return unless(gate.not_run_passes);
     case CellStatus::unknown:
       return unless(gate.unknown_passes);
     case CellStatus::environment:
@@ -93,9 +94,13 @@ std::string tap_text(std::string_view text) {
   return out;
 }
 
+bool is_skipped(const CellResult& cell, const Gate& gate) {
+  return cell.status == CellStatus::not_run && gate.not_run_passes;
+}
+
 // SKIP: was not run. TODO: is known to fail, and does not count.
 std::string tap_directive(const CellResult& cell, const Gate& gate) {
-  if (cell.status == CellStatus::not_run) return " # SKIP " + tap_text(cell.reason);
+  if (is_skipped(cell, gate)) return " # SKIP " + tap_text(cell.reason);
   return is_tolerated_status(cell.status, gate) ? " # TODO " + tap_text(cell.reason) : "";
 }
 
@@ -196,7 +201,7 @@ std::string suite_tap(const SuiteResults& results) {
   std::string text = fmt::format("TAP version 14\n1..{}\n", results.cells.size());
   std::size_t number = 0;
   for (const CellResult& cell : results.cells) {
-    const bool is_ok = is_passing_status(cell.status) || cell.status == CellStatus::not_run;
+    const bool is_ok = is_passing_status(cell.status) || is_skipped(cell, results.gate);
     text += fmt::format("{} {} - {}{}\n", is_ok ? "ok" : "not ok", ++number, tap_text(cell.id),
                         tap_directive(cell, results.gate));
     if (is_ok) continue;

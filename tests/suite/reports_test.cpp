@@ -60,6 +60,13 @@ TEST(SuiteJunit, what_the_gate_lets_pass_is_no_error) {
             std::string::npos);
 }
 
+TEST(SuiteReports, fail_a_cell_that_did_not_run_if_the_gate_does) {
+  SuiteResults results = reported_suite();
+  results.gate.not_run_passes = false;
+  EXPECT_EQ(count_in_text(suite_junit(results, "suites/latest"), R"(errors="2" skipped="1")"), 1U);
+  EXPECT_EQ(count_in_text(suite_tap(results), "not ok 5 - a/seed=5\n"), 1U);
+}
+
 TEST(SuiteMarkdown, leaves_out_stories_before_it_grows_too_long) {
   SuiteResults results = reported_suite();
   for (int i = 0; i < 500; ++i) {
