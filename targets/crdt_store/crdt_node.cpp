@@ -200,9 +200,12 @@ Objects CrdtNode::delta_of(const Update& update) {
   } else if (update.is(Action::write)) {
     Version version{update.value, {place(), ++stamp_}, {}};
     if (const auto old = objects_.registers.find(update.key); old != objects_.registers.end()) {
+      const auto observe = [&](Place replica, std::int64_t stamp) {
+        version.seen[replica] = std::max(slot(version.seen, replica), stamp);
+      };
       for (const Version& each : old->second) {
-        version.seen = each.seen;
-        version.seen[each.written.first] = each.written.second;
+        for (const auto& [replica, stamp] : each.seen) observe(replica, stamp);
+        observe(each.written.first, each.written.second);
       }
     }
     delta.registers[update.key].push_back(std::move(version));
