@@ -11,6 +11,7 @@
 #include "workloads/application_replies.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/forwarding_codec.hpp"
+#include "workloads/on_event.hpp"
 #include "workloads/parts.hpp"
 
 namespace faultrig {
@@ -106,38 +107,25 @@ class LedgerCodec final : public ForwardingCodec {
 };
 
 // Tells the ledger of the transfers that could not be sent, for which a codec sees no response.
-class NotingUnsentTransfers final : public Generator {
- public:
-  NotingUnsentTransfers(GeneratorPtr inner, std::shared_ptr<Ledger> ledger)
-      : inner_(std::move(inner)), ledger_(std::move(ledger)) {}
-
-  Offer offer(const GeneratorContext& context) override { return inner_.offer(context); }
-  void take() override { inner_.take(); }
-  void update(const GeneratorContext& context, const GeneratorEvent& happened) override {
+OnEvent::Listener note_unsent_transfers(std::shared_ptr<Ledger> ledger) {
+  return [ledger = std::move(ledger),
+          last_inputs = std::map<WorkerId, Value>()](const GeneratorEvent& happened) mutable {
     const Event& event = happened.event;
-    if (event.type == EventType::invoke) inputs_[happened.worker] = event.value;
+    if (event.type == EventType::invoke) last_inputs[happened.worker] = event.value;
     if (event.f == "transfer" && event.type == EventType::fail &&
         transport_failure_of(event.error.value_or(""))) {
-      ledger_->note_outcome(inputs_[happened.worker], Outcome::fail, false);
+      ledger->note_outcome(last_inputs[happened.worker], Outcome::fail, false);
     }
-    inner_.update(context, happened);
-  }
-  std::unique_ptr<Generator> clone() const override {
-    return std::make_unique<NotingUnsentTransfers>(*this);
-  }
-
- private:
-  GeneratorPtr inner_;
-  std::map<WorkerId, Value> inputs_;  // of each client's last request
-  std::shared_ptr<Ledger> ledger_;
-};
+  };
+}
 
 // The final reads wait until the balances have stopped changing, since a snapshot may be stale.
 void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
                      Workload& workload) {
   const auto ledger = std::make_shared<Ledger>();
   workload.codec = std::make_unique<LedgerCodec>(std::move(workload.codec), ledger);
-  workload.main = std::make_unique<NotingUnsentTransfers>(std::move(workload.main), ledger);
+  workload.main =
+      std::make_unique<OnEvent>(std::move(workload.main), note_unsent_transfers(ledger));
   workload.probe = probe_with({"read"});
   FinalPhase last;
   last.steps = [](std::size_t, std::size_t) {

@@ -1,10 +1,16 @@
 #include "workloads/eventual.hpp"
 
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/convergence.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/generators/combinators.hpp"
-#include "harness/generators/run_facts.hpp"
+#include "workloads/final_operations.hpp"
+#include "workloads/on_event.hpp"
 #include "workloads/parts.hpp"
 
 namespace faultrig {
@@ -27,12 +33,58 @@ CartLoadOptions read_cart_options(const Options& given) {
   return load;
 }
 
+// What the final reads should show. A cart that a client has tried to delete may lack elements.
+struct ExpectedCarts {
+  std::map<Value, std::set<Value>> elements;  // acknowledged, for every cart that was used
+  std::set<Value> deleted;
+
+  void note(const Event& event) {
+    if (!event.key) return;
+    std::set<Value>& cart = elements[*event.key];
+    if (event.f == "delete") deleted.insert(*event.key);
+    if (event.f == "add" && event.type == EventType::ok) cart.insert(event.value);
+  }
+  bool is_stale(const Value& key, const Value& read) const {
+    const std::set<Value> shown(read.as_list().begin(), read.as_list().end());
+    return !deleted.contains(key) && !std::ranges::includes(shown, elements.at(key));
+  }
+};
+
+// Returns a generator that reads all carts on each node until they have stopped changing.
+GeneratorPtr await_carts(const WorkloadSettings& settings, Workload& workload) {
+  const auto carts = std::make_shared<ExpectedCarts>();
+  workload.main = std::make_unique<OnEvent>(
+      std::move(workload.main),
+      [carts](const GeneratorEvent& happened) { carts->note(happened.event); });
+  FinalPhase phase;
+  phase.steps = [carts, nodes = settings.nodes](std::size_t place, std::size_t) {
+    std::vector<OperationSpec> reads;
+    if (std::cmp_greater_equal(place, nodes)) return reads;
+    for (const auto& [key, cart] : carts->elements) reads.push_back({"read", Value("final"), key});
+    return reads;
+  };
+  phase.quiet = std::chrono::milliseconds(100);
+  phase.patience = settings.settle;
+  phase.is_stale = [carts](const Value& key, const Value& read) {
+    return carts->is_stale(key, read);
+  };
+  phase.nothing_is_missing = [carts](const LastAnswers& answers) {
+    for (const std::vector<Value>& of_node : answers) {
+      auto cart = carts->elements.begin();
+      for (const Value& read : of_node) {
+        if (carts->is_stale((cart++)->first, read)) return false;
+      }
+    }
+    return carts->deleted.empty();
+  };
+  return final_operations(std::move(phase));
+}
+
 // The first round shows that clients are served, also without a minority; what it sees may be old.
-// Then there is time for what the target promises, and only the second round is judged.
+// Then the replicas get time to converge, and only the second round is checked.
 GeneratorPtr reads_after_convergence(const std::shared_ptr<UsedKeys>& used,
-                                     const WorkloadSettings& settings, Duration wait) {
-  GeneratorPtr (*const pause)(Duration) = &sleep;
-  return phases({register_final_reads(used, settings.settle), pause(wait),
+                                     const WorkloadSettings& settings, GeneratorPtr wait) {
+  return phases({register_final_reads(used, settings.settle), std::move(wait),
                  f_map({{"read", final_read}}, register_final_reads(used, settings.settle))});
 }
 
@@ -68,10 +120,9 @@ bool CartCodec::is_idempotent(const Invocation& invocation) const { return is_re
 
 WorkloadMaker read_cart_workload(const RunPlan& plan) {
   // Replicas need time to converge even if their manifest does not say how much.
-  const bool needs_default = plan.convergence.count() == 0 && plan.has_own_manifest() &&
-                             plan.nodes > 1 && !traits_of(plan.backend).is_simulated;
-  const Duration wait = needs_default ? facts_of(plan).unrest : Duration(plan.convergence);
-  return [wait, load = read_cart_options(plan.workload_options),
+  const bool polls = plan.convergence.count() == 0 && plan.has_own_manifest() &&
+                     !traits_of(plan.backend).is_simulated;
+  return [polls, load = read_cart_options(plan.workload_options),
           has_final_reads = read_final_reads(plan.workload_options),
           settings = read_workload_settings(plan, {"add", "read", "delete"})] {
     const auto used = std::make_shared<UsedKeys>();
@@ -80,7 +131,11 @@ WorkloadMaker read_cart_workload(const RunPlan& plan) {
     workload.codec = std::make_unique<CartCodec>();
     workload.main = main_phase(settings, cart_load(load, used));
     used->live = scripted_keys(settings);
-    if (has_final_reads) workload.final = clients(reads_after_convergence(used, settings, wait));
+    if (has_final_reads) {
+      GeneratorPtr (*const pause)(Duration) = &sleep;
+      GeneratorPtr wait = polls ? await_carts(settings, workload) : pause(settings.convergence);
+      workload.final = clients(reads_after_convergence(used, settings, std::move(wait)));
+    }
     workload.checkers.push_back(std::make_unique<CartChecker>());
     judge_agreement(settings, workload);
     std::vector<std::string> kinds = required_kinds(

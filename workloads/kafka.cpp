@@ -87,6 +87,9 @@ FinalPhase final_polls(const KafkaOptions& options, const WorkloadSettings& sett
                        std::shared_ptr<const KafkaLogs> known) {
   constexpr std::size_t few_logs = 8;
   FinalPhase phase;
+  phase.is_stale = [known](const Value& log, const Value& messages) {
+    return known->ends.contains(log.as_string()) && messages.as_list().empty();
+  };
   phase.steps = [logs = options.logs, nodes = static_cast<std::size_t>(settings.nodes),
                  known = std::move(known)](std::size_t place, std::size_t workers) {
     std::set<std::string> names;
@@ -195,6 +198,7 @@ WorkloadMaker read_kafka_workload(const RunPlan& plan) {
   kafka.writes_per_log = options.integer("writes_per_log");
   kafka.names_several = options.boolean("several_logs");
   kafka.quiet = read_quiet(options);
+  if (plan.has_own_manifest()) kafka.quiet = std::max<Duration>(kafka.quiet, plan.convergence);
   kafka.has_final_reads = read_final_reads(options);
   return [kafka, settings = read_workload_settings(
                      plan, {"send", "poll", "commit_offsets", "list_committed_offsets"})] {

@@ -8,6 +8,7 @@
 
 #include "checkers/history/quoted_integer.hpp"
 #include "workloads/forwarding_codec.hpp"
+#include "workloads/on_event.hpp"
 
 namespace faultrig {
 namespace {
@@ -39,28 +40,6 @@ class BacklogCodec final : public ForwardingCodec {
   }
 
  private:
-  std::shared_ptr<Backlog> backlog_;
-};
-
-// A codec does not see requests that time out.
-class CountingUnknownDequeues final : public Generator {
- public:
-  CountingUnknownDequeues(GeneratorPtr inner, std::shared_ptr<Backlog> backlog)
-      : inner_(std::move(inner)), backlog_(std::move(backlog)) {}
-
-  Offer offer(const GeneratorContext& context) override { return inner_.offer(context); }
-  void take() override { inner_.take(); }
-  void update(const GeneratorContext& context, const GeneratorEvent& happened) override {
-    const Event& event = happened.event;
-    if (event.f == "dequeue" && event.type == EventType::info) ++backlog_->unknown_dequeues;
-    inner_.update(context, happened);
-  }
-  std::unique_ptr<Generator> clone() const override {
-    return std::make_unique<CountingUnknownDequeues>(*this);
-  }
-
- private:
-  GeneratorPtr inner_;
   std::shared_ptr<Backlog> backlog_;
 };
 
@@ -112,7 +91,11 @@ class RepeatedDrain final : public Generator {
 void drain_with_backlog(FinalPhase drain, Duration within, Workload& workload) {
   const auto backlog = std::make_shared<Backlog>();
   workload.codec = std::make_unique<BacklogCodec>(std::move(workload.codec), backlog);
-  workload.main = std::make_unique<CountingUnknownDequeues>(std::move(workload.main), backlog);
+  workload.main = std::make_unique<OnEvent>(
+      std::move(workload.main), [backlog](const GeneratorEvent& happened) {
+        const Event& event = happened.event;
+        if (event.f == "dequeue" && event.type == EventType::info) ++backlog->unknown_dequeues;
+      });
   workload.final = std::make_unique<RepeatedDrain>(std::move(drain), within, backlog);
   workload.final_wait = max_waits * within;
 }

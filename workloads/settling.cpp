@@ -34,7 +34,7 @@ struct Asker {
 
 // Lists are compared as sets.
 bool do_nodes_disagree(const std::vector<Asker>& askers) {
-  std::map<std::optional<Value>, Value> by_key;
+  std::map<std::pair<std::optional<Value>, Value>, Value> by_request;
   for (const Asker& asker : askers) {
     for (std::size_t i = 0; i < asker.reads.size(); ++i) {
       const std::optional<Value>& last = asker.answers[i];
@@ -44,7 +44,9 @@ bool do_nodes_disagree(const std::vector<Asker>& askers) {
         const std::set<Value> elements(answer.as_list().begin(), answer.as_list().end());
         answer = Value(Value::List(elements.begin(), elements.end()));
       }
-      if (by_key.try_emplace(asker.reads[i].key, answer).first->second != answer) return true;
+      const OperationSpec& read = asker.reads[i];
+      if (by_request.try_emplace({read.key, read.value}, answer).first->second != answer)
+        return true;
     }
   }
   return false;

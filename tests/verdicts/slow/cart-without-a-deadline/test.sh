@@ -1,4 +1,9 @@
 # shellcheck shell=bash
-# Carts get time to converge even if the manifest has no [convergence].
+# Carts and logs get time to converge, whether or not the manifest has [convergence].
 require python3
-expect_exit 0 faultrig run ./target.toml --faults none --duration 5s --rate 30 --clients 2 --seed 1
+run() { rm -f adds && faultrig run ./target.toml --faults none --duration 3s --rate 30 --clients 2 --seed 1 "$@"; }
+expect_exit 0 run
+expect_exit 0 run -w kafka
+echo 'convergence.within = "8s"' >>target.toml
+expect_exit 0 run -w kafka --set target.delay=6
+expect_exit 1 run -w kafka --set target.delay=1000
