@@ -36,20 +36,6 @@ constexpr int plain_runs_if_faults_are_needed = 4;
 // A finding that stays unconfirmed gets another run without instruments when it is seen again.
 constexpr int max_reviews = 3;
 
-constexpr std::uint64_t min_unknown_outcomes = 3;
-constexpr std::chrono::milliseconds max_length_without_faults = std::chrono::seconds(8);
-
-// Counts the indeterminate updates that have no unique value. A history does not show which of them
-// took effect, so each can mask a lost update.
-std::uint64_t unknown_anonymous_updates(const RunResult& result) {
-  const char* const kind = result.workload == "counter" ? "add"
-                           : result.workload == "bank"  ? "transfer"
-                           : result.workload == "queue" ? "dequeue"
-                                                        : "";
-  const auto counts = result.operations.find(kind);
-  return counts == result.operations.end() ? 0 : counts->second.info;
-}
-
 // Returns the form of a finding by which it is recognized in other runs.
 Finding identity_of(const Finding& finding) { return failure_of({&finding, 1}).value_or(finding); }
 
@@ -100,49 +86,6 @@ RunPlan control_plan(const Trial& trial, ControlKind control) {
   } else if (instruments.stalls) {
     plan.faults = {"stall"};  // with a script, this traps system calls but never delays them
   }
-  return plan;
-}
-
-// Returns one or two short plans. The first has no faults. The second has only lost replies, if the
-// run had them: they make a service repeat an update, but leave few outcomes unknown.
-std::vector<RunPlan> plans_with_few_unknown_outcomes(const Trial& trial) {
-  RunPlan plan = control_plan(trial, ControlKind::without_instruments);
-  remove_stalls(plan, trial.run.record);
-  plan.duration = std::min(plan.duration, max_length_without_faults);
-  plan.keep_last = {};
-  const std::vector<Options> script = std::exchange(plan.fault_script, {});
-  std::vector<RunPlan> plans = {plan};
-  const auto loses_replies = [](const Options& step) {
-    return step.text("fault", "") == "link-lost-reply";
-  };
-  if (std::ranges::none_of(script, loses_replies) || std::ranges::all_of(script, loses_replies)) {
-    return plans;
-  }
-  Options& lost_replies = plan.fault_script.emplace_back("", "nemesis.script");
-  lost_replies.set("fault", "link-lost-reply");
-  lost_replies.set("at_ms", plan.duration.count() / 4);
-  lost_replies.set("for_ms", plan.duration.count() * 3 / 4);
-  plans.push_back(std::move(plan));
-  return plans;
-}
-
-// Whether several elements of a queue are missing that unknown dequeues may have taken.
-bool has_unaccounted_elements(const Trial& trial) {
-  for (const Verdict& verdict : trial.run.judgement.verdicts) {
-    for (const auto& [name, count] : verdict.statistics) {
-      if (verdict.checker == "total-queue" && name == "possibly taken") {
-        return std::stoull(count) >= min_unknown_outcomes;
-      }
-    }
-  }
-  return false;
-}
-
-// Returns a plan with the run's faults in which nothing is dequeued until they are healed.
-RunPlan plan_without_early_dequeues(const Trial& trial) {
-  RunPlan plan = control_plan(trial, ControlKind::without_instruments);
-  remove_stalls(plan, trial.run.record);
-  plan.workload_options.set("dequeue_weight", 0);
   return plan;
 }
 
@@ -378,54 +321,45 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
 }
 
 std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
-  const RunRecord& record = trial.run.record;
-  const bool is_random = !is_scripted(record.plan) && record.plan.workload_script.empty();
+  RunRecord& record = trial.run.record;
   if (!record.plan.has_own_manifest() || !ran_to_completion(trial) || !record.interrupted.empty() ||
-      !has_user_setup(record.plan, runner_.experiment().manifest)) {
+      !has_user_setup(record.plan, runner_.experiment().manifest) || cancellation_.is_requested()) {
     return {};
   }
-  const std::uint64_t unknown = unknown_anonymous_updates(trial.result);
-  if (!record.faults.empty() && (!is_random || unknown < min_unknown_outcomes)) return {};
-  {
-    const std::lock_guard lock(mutex_);
-    const bool is_first = checked_without_faults_.insert(record.plan.workload).second;
-    if (!is_first || record.faults.empty() || cancellation_.is_requested()) return {};
-  }
-  std::vector<Trial> runs;
-  std::vector<RunPlan> plans = plans_with_few_unknown_outcomes(trial);
-  const std::size_t short_plans = plans.size();
-  if (record.plan.keep_last.count() == 0 && has_unaccounted_elements(trial)) {
-    plans.push_back(plan_without_early_dequeues(trial));
-  }
-  std::size_t made = 0;
-  for (RunPlan& plan : plans) {
-    ++made;
+  RunPlan plain = control_plan(trial, ControlKind::without_instruments);
+  remove_stalls(plain, record);
+  const auto make = [&](RunPlan plan) {
+    Trial control{.request = {}};
     try {
-      runs = {run_control(runner_, trial, std::move(plan), "", cancellation_)};
+      control = run_control(runner_, trial, std::move(plan), "", cancellation_);
+      ignore_goals(control.result);  // goals apply to the full plan, not to this run
+      control.result.ignore(limits_verdict);
     } catch (const std::exception& error) {
-      trial.run.record.warnings.push_back(
-          fmt::format("a control run could not be made: {}", error.what()));
-      return {};
+      control.result.validity = Validity::unknown;
+      control.result.environment_error = error.what();
     }
-    ignore_goals(runs.front().result);  // goals apply to the full plan, not to this short run
-    runs.front().result.ignore(limits_verdict);
-    if (runs.front().result.validity == Validity::invalid || runs.front().was_cancelled) break;
+    return control;
+  };
+  MaskedLosses found = masked_losses_.check(trial, plain, make);
+  if (found.reason.empty()) return {};
+  // The end of a budget says nothing about the system, whereas Ctrl-C leaves the check undone.
+  const bool is_out_of_time = cancellation_.is_requested() && !cancellation_.is_by_signal();
+  if (found.check.empty() || (is_out_of_time && !found.control)) {
+    record.warnings.push_back(found.reason);
+    return {};
   }
-  const RunResult& result = runs.front().result;
-  if (result.validity != Validity::invalid) return {};
-  const std::string reason = fmt::format(
-      "a control run {} showed `{}`, which {} with unknown outcomes can hide in this run",
-      made > short_plans ? "that dequeued only after healing"
-      : made == 1        ? "without faults"
-                         : "with only lost replies",
-      shown(result.findings.front().name()), counted(unknown, "update"));
-  const std::map<std::string, std::string> reasons = {{result.findings.front().check, reason}};
-  downgrade_checks(trial.result.verdicts, {}, reasons);
-  downgrade_checks(trial.run.judgement.verdicts, {}, reasons);
+  downgrade_checks(trial.result.verdicts, {}, {{found.check, found.reason}});
+  downgrade_checks(trial.run.judgement.verdicts, {}, {{found.check, found.reason}});
   mark_run_unknown(trial);
+  if (!found.control) return {};
+  const std::vector<Finding>& findings = found.control->result.findings;
+  if (!found.is_confirmed) {
+    note_explained(findings.front(), found.reason, trial);
+    return {};
+  }
   const std::lock_guard lock(mutex_);
-  for (const Finding& finding : result.findings) confirm(finding);
-  return runs;
+  for (const Finding& finding : findings) confirm(finding);
+  return {std::move(*found.control)};
 }
 
 void ControlRuns::review_missing_work(Trial& trial) {
@@ -468,7 +402,11 @@ void ControlRuns::review_missing_work(Trial& trial) {
   downgrade_checks(result.verdicts, {}, reasons);
   downgrade_checks(trial.run.judgement.verdicts, {}, reasons);
   if (result.findings.empty()) mark_run_unknown(trial);
+  note_explained(explained, cause, trial);
+}
 
+void ControlRuns::note_explained(const Finding& explained, const std::string& cause,
+                                 const Trial& trial) {
   const std::lock_guard lock(mutex_);
   UnconfirmedFinding& entry = explained_[explained.name()];
   if (entry.runs++ > 0) return;

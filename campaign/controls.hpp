@@ -10,9 +10,7 @@
 // Updates that are missing get the control runs of missing_work.hpp first, with or without an
 // instrument.
 //
-// A run without a finding may need a control too. In a counter, a bank or a queue, every update
-// with an unknown outcome can make up for a lost one, and faults cause hundreds. A short run
-// without faults has none.
+// A run without a finding may need the control runs of masked_losses.hpp.
 //
 // Cost: one run for a finding that recurs readily and at most nine for any other, once a campaign.
 #pragma once
@@ -26,6 +24,7 @@
 #include <string>
 #include <vector>
 
+#include "campaign/masked_losses.hpp"
 #include "campaign/missing_work.hpp"
 #include "runner/runner.hpp"
 
@@ -78,11 +77,13 @@ class ControlRuns {
   class Examination;
 
   // If this run's unknown outcomes could hide lost updates, makes control runs that would show
-  // them, once per workload. Returns the first invalid one, if any, and then marks this run
-  // unknown.
+  // them. If one does, or cannot be made, this run becomes unknown. Returns the control run that
+  // confirms a loss, if any.
   std::vector<Trial> review_unknown_outcomes(Trial& trial);
   // Sets the run's finding of missing updates aside if `missing_work_` finds a harmless cause.
   void review_missing_work(Trial& trial);
+  // Lists a finding as unconfirmed because of `cause`, and keeps the first run that it applies to.
+  void note_explained(const Finding& explained, const std::string& cause, const Trial& trial);
   // Waits until no other thread reviews the run's findings, then reserves those that need a review.
   std::vector<Case> claim_cases(const Trial& trial);
   // Records each case as confirmed or doubted, and wakes waiting threads. Requires `mutex_`.
@@ -93,12 +94,12 @@ class ControlRuns {
   Runner& runner_;
   Cancellation cancellation_;
   MissingWorkControls missing_work_;
+  MaskedLossControls masked_losses_;
   mutable std::mutex mutex_;  // guards the members below; findings are keyed by `failure_of`'s name
   std::condition_variable case_closed_;
   std::set<std::string> confirmed_, under_review_;
-  std::set<std::string> checked_without_faults_;  // workloads that have had a run without faults
   std::map<std::string, Doubt> doubts_;
-  // The findings for which `missing_work_` found a harmless cause, by Finding::name.
+  // The findings that may have a harmless cause, by Finding::name.
   std::map<std::string, UnconfirmedFinding> explained_;
 };
 

@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
+#include "campaign/trial_history.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
-#include "experiment/run_folder.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/update_recovery.hpp"
 #include "reports/words.hpp"
@@ -21,19 +21,20 @@ namespace faultrig {
 namespace {
 
 using std::chrono::milliseconds;
-using std::chrono::seconds;
 
 // A list has stopped growing if this many of the last requests are missing. Fewer could be
 // individual losses.
 constexpr std::ptrdiff_t min_trailing_requests = 3;
-constexpr milliseconds load_after_restart = seconds(8), control_deadline = seconds(10);
+constexpr milliseconds load_after_restart = std::chrono::seconds(8),
+                       control_deadline = std::chrono::seconds(10);
 
 constexpr int max_lease_runs = 2;
-constexpr milliseconds min_fault_period = seconds(30), recovery_period = seconds(8);
+constexpr milliseconds min_fault_period = std::chrono::seconds(30),
+                       recovery_period = std::chrono::seconds(8);
 // This is past the longest lease of common queues, and short of their retention periods.
 constexpr milliseconds clock_advance = std::chrono::hours(13);
 // A queue may look for expired leases only every 100 s.
-constexpr milliseconds advanced_period = seconds(110);
+constexpr milliseconds advanced_period = std::chrono::seconds(110);
 
 // What the reads of a run showed of its acknowledged updates.
 struct Arrivals {
@@ -81,15 +82,6 @@ Arrivals arrivals_of(const History& history) {
         {add.invoke_time, read == first_read.end() ? std::nullopt : std::optional(read->second)});
   }
   return arrivals;
-}
-
-// Applies `analysis` to the run's history, which is on disk if a child process made the run.
-template <typename Analysis>
-auto analyze_history(const Trial& trial, Analysis analysis) {
-  if (!trial.run.history.operations().empty() || trial.folder.empty()) {
-    return analysis(trial.run.history);
-  }
-  return analysis(history_of_run(trial.folder));
 }
 
 Arrivals arrivals_in(const Trial& trial) { return analyze_history(trial, arrivals_of); }
@@ -151,7 +143,7 @@ RunPlan measuring_plan(RunPlan plan, milliseconds duration) {
 bool stops_at_same_length(const Trial& trial, const Arrivals& original, const RunPlan& plain,
                           const MissingWorkControls::MakeRun& make) {
   const milliseconds restart =
-      std::min(since_start(trial, original.full_since), plain.duration) + seconds(2);
+      std::min(since_start(trial, original.full_since), plain.duration) + std::chrono::seconds(2);
   RunPlan plan = measuring_plan(plain, restart + load_after_restart);
   plan.fault_script = {script_step_of("kill-all", restart, milliseconds(100))};
   const Trial control = make(std::move(plan), "that shows whether the list has a page size");
@@ -163,7 +155,7 @@ bool stops_at_same_length(const Trial& trial, const Arrivals& original, const Ru
 std::optional<bool> arrives_with_clocks_ahead(const Trial& trial, Time first_loss,
                                               const RunPlan& plain,
                                               const MissingWorkControls::MakeRun& make) {
-  constexpr milliseconds margin = seconds(5);
+  constexpr milliseconds margin = std::chrono::seconds(5);
   const milliseconds last_start =
       std::max(min_fault_period, since_start(trial, first_loss) + margin);
   std::vector<Options> script;
@@ -194,7 +186,7 @@ std::optional<bool> arrives_with_clocks_ahead(const Trial& trial, Time first_los
   }
   std::optional<bool> have_all_arrived;
   for (const Arrivals::Request& request : arrivals.requests) {
-    if (request.accepted + seconds(1) >= newest_done) break;
+    if (request.accepted + std::chrono::seconds(1) >= newest_done) break;
     if (request.arrived && *request.arrived < jumped) continue;
     have_all_arrived = have_all_arrived.value_or(true) && request.arrived.has_value();
   }

@@ -1,4 +1,5 @@
 """A durable queue and bank, an API that may acknowledge what never reached them, and a worker."""
+import itertools
 import json
 import os
 import sys
@@ -8,7 +9,7 @@ import time
 from json_http import call, serve
 
 role, option = sys.argv[1:]
-reads = []
+reads, pops = [], itertools.count()
 lock, file = threading.Lock(), "/dev/shm/store.db" if option == "shm" else "store.db"
 
 
@@ -17,7 +18,7 @@ def store(_, path, body):
         items, balances = json.load(open(file)) if os.path.exists(file) else ([], [1000] * 4)
         result = body
         if path == "/push":
-            items.append(body)
+            items = (items[-100:] if option == "capped" else items) + [body]
         elif path == "/pop":
             result = items.pop(0) if items else None
         elif path == "/transfer":
@@ -35,6 +36,9 @@ def api(method, path, body):
     if option == "lags" and path == "/balances":
         reads.append((time.monotonic(), call("store", method, path)))
         return 200, max([read for read in reads if read[0] < time.monotonic() - 4] or reads[:1])[1]
+    if option == "drops-replies" and path == "/pop" and next(pops) in range(60, 90):
+        call("store", method, path, body)
+        return 500, "the response was lost"
     try:
         return 200, call("store", method, path, body)
     except OSError:

@@ -1,0 +1,156 @@
+#include "campaign/masked_losses.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <set>
+#include <vector>
+
+#include "campaign/trial_history.hpp"
+#include "checkers/built_in_checks.hpp"
+#include "checkers/history/quoted_integer.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr std::uint64_t min_unknown_outcomes = 3;
+constexpr std::chrono::milliseconds short_control_length = std::chrono::seconds(8);
+constexpr int max_runs_with_late_dequeues = 3;  // each repeats the faults of another run
+
+// The kinds of control run. Each completes the words "a control run".
+constexpr std::string_view no_faults_kind = "without faults";
+constexpr std::string_view lost_replies_kind = "with only lost replies";
+constexpr std::string_view late_dequeues_kind = "that dequeued only after healing";
+
+struct LossControl {
+  std::string_view kind;
+  RunPlan plan;
+  int max_runs = 1;
+};
+
+// Counts the indeterminate updates that have no unique value. A history does not show which of them
+// took effect.
+std::uint64_t unknown_anonymous_updates(const RunResult& result) {
+  const char* const kind = result.workload == "counter" ? "add"
+                           : result.workload == "bank"  ? "transfer"
+                           : result.workload == "queue" ? "dequeue"
+                                                        : "";
+  const auto counts = result.operations.find(kind);
+  return counts == result.operations.end() ? 0 : counts->second.info;
+}
+
+// Whether several elements of a queue are missing that unknown dequeues may have taken.
+bool has_unaccounted_elements(const History& history) {
+  std::set<Value> missing;
+  for (const Operation& one : history.operations()) {
+    if (one.f == "enqueue" && one.outcome == Outcome::ok) missing.insert(one.input);
+  }
+  for (const Operation& one : history.operations()) {
+    if (one.f == "dequeue") missing.erase(unquoted_integer(one.output));
+  }
+  return missing.size() >= min_unknown_outcomes;
+}
+
+std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& plain) {
+  RunPlan plan = plain;
+  plan.duration = std::min(plan.duration, short_control_length);
+  plan.keep_last = {};
+  plan.fault_script.clear();
+  std::vector<LossControl> controls = {{no_faults_kind, plan}};
+
+  // Lost replies make a service repeat an update, but leave few outcomes unknown.
+  const auto loses_replies = [](const Options& step) {
+    return step.text("fault", "") == "link-lost-reply";
+  };
+  if (std::ranges::any_of(plain.fault_script, loses_replies) &&
+      !std::ranges::all_of(plain.fault_script, loses_replies)) {
+    Options& step = plan.fault_script.emplace_back("", "nemesis.script");
+    step.set("fault", "link-lost-reply");
+    step.set("at_ms", plan.duration.count() / 4);
+    step.set("for_ms", plan.duration.count() * 3 / 4);
+    controls.push_back({lost_replies_kind, plan});
+  }
+  if (plain.workload == "queue" && plain.keep_last.count() == 0 &&
+      plain.workload_options.boolean("drain", true) &&
+      analyze_history(trial, has_unaccounted_elements)) {
+    controls.push_back({late_dequeues_kind, plain, max_runs_with_late_dequeues});
+    controls.back().plan.workload_options.set("dequeue_weight", 0);
+  }
+  return controls;
+}
+
+// Returns why the run did not finish, or an empty string if it did.
+std::string why_unfinished(const Trial& run) {
+  if (run.was_cancelled) return "it was interrupted";
+  if (!run.result.environment_error.empty()) return run.result.environment_error;
+  return run.result.operations.empty() ? run.result.reason() : "";
+}
+
+// A control run may well show too little activity or too few faults.
+bool is_undecided_check(const Verdict& verdict) {
+  return verdict.validity == Validity::unknown && verdict.checker != checks::activity &&
+         verdict.checker != checks::faults;
+}
+
+// Returns why the backlog alone may explain a finding of this plan, or an empty string.
+std::string why_backlog_may_explain(const Finding& finding, RunPlan plan,
+                                    const MaskedLossControls::MakeRun& make) {
+  if (finding.check != "total-queue") return "";
+  plan.fault_script.clear();
+  const Trial run = make(std::move(plan));
+  if (const std::string why = why_unfinished(run); !why.empty()) {
+    return "its repetition without faults did not finish: " + why;
+  }
+  if (std::ranges::count(run.result.findings, finding.name(), &Finding::name) == 0) return "";
+  return "so did one without faults; if the queue has a size limit or an expiry time, raise it";
+}
+
+}  // namespace
+
+bool MaskedLossControls::take_turn(const std::string& workload, std::string_view kind,
+                                   int max_runs) {
+  const std::lock_guard lock(mutex_);
+  return ++runs_[{workload, std::string(kind)}] <= max_runs;
+}
+
+MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
+                                       const MakeRun& make) {
+  const RunPlan& plan = trial.run.record.plan;
+  if (trial.run.record.faults.empty()) {  // it serves as that control run itself
+    take_turn(plan.workload, no_faults_kind, 1);
+    return {};
+  }
+  const std::uint64_t unknown = unknown_anonymous_updates(trial.result);
+  if (is_scripted(plan) || !plan.workload_script.empty() || unknown < min_unknown_outcomes) {
+    return {};
+  }
+  const std::string updates = counted(unknown, "update") + " with unknown outcomes";
+  MaskedLosses warning;
+  for (const auto& [kind, control, max_runs] : loss_controls_for(trial, plain)) {
+    if (!take_turn(plan.workload, kind, max_runs)) continue;
+    Trial run = make(control);
+    if (run.result.validity == Validity::invalid) {
+      const Finding finding = run.result.findings.front();
+      const std::string doubt =
+          kind == late_dequeues_kind ? why_backlog_may_explain(finding, control, make) : "";
+      const std::string rest =
+          doubt.empty() ? fmt::format("which {} can hide in this run", updates) : "but " + doubt;
+      return {fmt::format("a control run {} showed `{}`, {}", kind, shown(finding.name()), rest),
+              finding.check, std::move(run), doubt.empty()};
+    }
+    const std::string lead = fmt::format("{} may hide losses, and a control run {}", updates, kind);
+    if (const std::string why = why_unfinished(run); !why.empty()) {
+      return {fmt::format("{} did not finish: {}", lead, why), std::string(checks::activity)};
+    }
+    if (std::ranges::any_of(run.result.verdicts, is_undecided_check)) {
+      warning.reason = fmt::format("{} had no verdict: {}", lead, run.result.reason());
+    }
+  }
+  return warning;
+}
+
+}  // namespace faultrig
