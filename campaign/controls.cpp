@@ -111,12 +111,12 @@ void mark_run_unknown(Trial& trial) {
 }
 
 // Makes one control run, and throws what the runner throws. `purpose` completes "a control run
-// ...", and is empty if the original run has no finding.
+// ...".
 Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_view purpose,
                   const Cancellation& cancellation) {
   const bool is_stored = trial.request.is_stored;
-  if (is_stored && !runner.output().quiet && purpose.empty()) {
-    fmt::print(stderr, "unknown outcomes may hide losses, so a control run follows\n");
+  if (is_stored && !runner.output().quiet && trial.result.findings.empty()) {
+    fmt::print(stderr, "unknown outcomes may hide losses, so next is a control run {}\n", purpose);
   } else if (is_stored && !runner.output().quiet) {
     fmt::print(stderr, "checking the finding with a control run {}\n", purpose);
   }
@@ -328,10 +328,10 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
   }
   RunPlan plain = control_plan(trial, ControlKind::without_instruments);
   remove_stalls(plain, record);
-  const auto make = [&](RunPlan plan) {
+  const auto make = [&](RunPlan plan, std::string_view kind) {
     Trial control{.request = {}};
     try {
-      control = run_control(runner_, trial, std::move(plan), "", cancellation_);
+      control = run_control(runner_, trial, std::move(plan), kind, cancellation_);
       ignore_goals(control.result);  // goals apply to the full plan, not to this run
       control.result.ignore(limits_verdict);
     } catch (const std::exception& error) {

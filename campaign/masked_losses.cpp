@@ -24,7 +24,7 @@ constexpr int max_runs_with_late_dequeues = 3;  // each repeats the faults of an
 // The kinds of control run. Each completes the words "a control run".
 constexpr std::string_view no_faults_kind = "without faults";
 constexpr std::string_view lost_replies_kind = "with only lost replies";
-constexpr std::string_view late_dequeues_kind = "that dequeued only after healing";
+constexpr std::string_view late_dequeues_kind = "that dequeues only after healing";
 
 struct LossControl {
   std::string_view kind;
@@ -40,7 +40,8 @@ std::uint64_t unknown_anonymous_updates(const RunResult& result) {
                            : result.workload == "queue" ? "dequeue"
                                                         : "";
   const auto counts = result.operations.find(kind);
-  return counts == result.operations.end() ? 0 : counts->second.info;
+  // If none has succeeded, the run has no verdict that a control could change.
+  return counts == result.operations.end() || counts->second.ok == 0 ? 0 : counts->second.info;
 }
 
 // Whether several elements of a queue are missing that unknown dequeues may have taken.
@@ -101,7 +102,7 @@ std::string why_backlog_may_explain(const Finding& finding, RunPlan plan,
                                     const MaskedLossControls::MakeRun& make) {
   if (finding.check != "total-queue") return "";
   plan.fault_script.clear();
-  const Trial run = make(std::move(plan));
+  const Trial run = make(std::move(plan), "with the same load and no faults");
   if (const std::string why = why_unfinished(run); !why.empty()) {
     return "its repetition without faults did not finish: " + why;
   }
@@ -128,19 +129,23 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
   if (is_scripted(plan) || !plan.workload_script.empty() || unknown < min_unknown_outcomes) {
     return {};
   }
-  const std::string updates = counted(unknown, "update") + " with unknown outcomes";
+  const std::string updates =
+      counted(unknown, plan.workload == "queue" ? "dequeue" : "update") + " with unknown outcomes";
   MaskedLosses warning;
   for (const auto& [kind, control, max_runs] : loss_controls_for(trial, plain)) {
     if (!take_turn(plan.workload, kind, max_runs)) continue;
-    Trial run = make(control);
+    Trial run = make(control, kind);
     if (run.result.validity == Validity::invalid) {
       const Finding finding = run.result.findings.front();
       const std::string doubt =
           kind == late_dequeues_kind ? why_backlog_may_explain(finding, control, make) : "";
-      const std::string rest =
-          doubt.empty() ? fmt::format("which {} can hide in this run", updates) : "but " + doubt;
-      return {fmt::format("a control run {} showed `{}`, {}", kind, shown(finding.name()), rest),
-              finding.check, std::move(run), doubt.empty()};
+      std::string reason = fmt::format("a control run {} showed `{}`", kind, shown(finding.name()));
+      if (!doubt.empty()) {
+        reason += ", but " + doubt;
+      } else if (!checks::is_about_liveness(finding.check) && finding.check != checks::crashes) {
+        reason += fmt::format(", which {} can hide in this run", updates);
+      }
+      return {reason, finding.check, std::move(run), doubt.empty()};
     }
     const std::string lead = fmt::format("{} may hide losses, and a control run {}", updates, kind);
     if (const std::string why = why_unfinished(run); !why.empty()) {

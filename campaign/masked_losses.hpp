@@ -26,7 +26,7 @@ struct MaskedLosses {
 class MaskedLossControls {
  public:
   // Makes a run. It reports an error in RunResult::environment_error, and does not throw.
-  using MakeRun = std::function<Trial(RunPlan)>;
+  using MakeRun = std::function<Trial(RunPlan, std::string_view kind)>;
 
   // Makes the control runs that `trial` calls for, up to the first that fails. `plain` is its plan
   // without instruments, with its faults as a script.

@@ -115,7 +115,7 @@ ExitCode run_attempts(Runner& runner, std::uint64_t first_seed, const AttemptOpt
     }
     const bool is_control = tally.first_failure && !tally.first_failure->request.control_of.empty();
     return worse(code, end_campaign(runner, tally,
-                                    is_control ? "a control run found another anomaly"
+                                    is_control ? "a control run found an anomaly"
                                                : "the attempt that failed"));
   });
 }

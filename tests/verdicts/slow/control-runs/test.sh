@@ -19,7 +19,7 @@ expect_output 'recurred without fast clocks'
 
 # What a control run finds counts too.
 expect_exit 1 faultrig run "${fast[@]}" --faults none --set target.mode=wrong-later --junit out.xml
-expect_output 'unconfirmed.*a control run found another anomaly.*INVALID: linearizable'
+expect_output 'unconfirmed.*a control run found an anomaly.*INVALID: linearizable'
 grep -q '<failure' out.xml
 
 expect_exit 2 faultrig run "${fast[@]}" --faults none --set target.mode=compares --attempts 2 --threads 2

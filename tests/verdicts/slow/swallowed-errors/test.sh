@@ -9,11 +9,11 @@ queue=(--set workload.enqueue_weight=1 --set workload.dequeue_weight=3)
 bank=(-w bank --set workload.accounts=4 --set workload.total=4000)
 expect_exit 0 "${run[@]}" "${queue[@]}"
 expect_exit 1 "${run[@]}" "${queue[@]}" --set target.mode=swallows
-expect_output 'control run that dequeued only after healing'
+expect_output 'control run that dequeues only after healing showed'
 expect_exit 1 "${run[@]}" "${queue[@]}" --set target.mode=swallows --attempts 2 --threads 2
 # That control run passes for a queue that has only lost responses, and does not blame a size limit.
 expect_exit 0 "${run[@]}" "${queue[@]}" --set target.mode=drops-replies
-expect_output 'control run follows.*control run follows'
+expect_output 'next is a control run that dequeues only'
 expect_exit 2 "${run[@]}" "${queue[@]}" --set target.mode=drops-replies --set target.folder=capped
 expect_output 'size limit or an expiry time'
 expect_exit 0 "${run[@]}" "${bank[@]}"
