@@ -75,6 +75,7 @@ RunHooks ElectionWatch::attach(RunParts& parts) {
 void ElectionWatch::on_trace(const TraceEvent& event) {
   if (event.event != leader_event_) return;
   has_seen_leader_ = true;
+  if (has_command_ && injector_->records().empty()) early_leaders_.insert(event.node);
   take(event, event.at.value_or(driver_->now()));
 }
 
@@ -141,6 +142,12 @@ void ElectionWatch::note_in(RunRecord& record) {
   if (has_command_ && !leader_event_.empty() && record.main_ended && !has_seen_leader_) {
     record.warnings.emplace_back(
         "leaders were not checked: `roles.leader_command` never succeeded on any node");
+  }
+  if (leaders_.empty() && nodes_.size() > 1 && early_leaders_.size() == nodes_.size()) {
+    record.warnings.emplace_back(
+        "`roles.leader_command` succeeded on every node before any fault, so faults may have "
+        "missed "
+        "the leader, and no failover may have been tested; it must fail on a follower");
   }
   if (violation_ && !partial_term_.empty()) {
     if (!record.status) record.status.emplace();

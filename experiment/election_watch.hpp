@@ -54,6 +54,7 @@ class ElectionWatch final : public RunObserver {
   const FaultInjector* injector_ = nullptr;
   // The first term's leaders before any fault, if there are several.
   std::set<NodeName> first_leaders_;
+  std::set<NodeName> early_leaders_;    // all that claimed to lead before any fault, in any term
   std::optional<Claim> unclear_claim_;  // one of their lines that a follower might log too
   std::string partial_term_;            // see describe_partial_number
   Driver* driver_ = nullptr;

@@ -19,6 +19,9 @@ expect_output 'seems to match other nodes too: n. logged .entering candidate sta
 sed 's/^leader_log = .*/leader_command = ["false"]/' target.toml >command.toml
 expect_exit 0 faultrig run ./command.toml --faults none --duration 1s --rate 40
 expect_output 'leaders were not checked: .roles.leader_command. never succeeded'
+sed 's/^leader_log = .*/leader_command = ["true"]/' target.toml >command.toml
+expect_exit 0 faultrig run ./command.toml --faults none --duration 1s --rate 40
+expect_output 'faults may have missed the leader'
 # So has a command that succeeds on every node, or a line that every node logs.
 sed 's/^leader_log = .*/leader_command = ["echo", "2"]/' target.toml >command.toml
 expect_exit 2 faultrig run ./command.toml --faults none --duration 1s --rate 40
