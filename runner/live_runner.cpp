@@ -36,6 +36,7 @@
 #include "runner/blind_spots.hpp"
 #include "runner/bundled.hpp"
 #include "runner/compose_start.hpp"
+#include "runner/foreign_elements.hpp"
 #include "runner/hints/hints.hpp"
 #include "runner/interruption.hpp"
 #include "runner/long_run/long_run.hpp"
@@ -171,6 +172,7 @@ class LiveRunner final : public InProcessRunner {
     }
     if (run.judgement.validity == Validity::invalid && has_user_setup(plan, experiment.manifest)) {
       doubt_unread_count(run);
+      doubt_foreign_elements(run);
     }
     warn_of_blind_spots(run);
     RunCosts& costs = *run.record.costs;

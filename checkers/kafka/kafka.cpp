@@ -66,7 +66,9 @@ class Log {
       std::optional<std::vector<Entry>> entries = entries_of(*operation);
       if (!entries) {
         findings_.leave_open(
-            fmt::format("the response to a {} has an unexpected format", operation->f));
+            fmt::format("the response to a {} has an unexpected format: each entry must be a list "
+                        "of an offset and a message",
+                        operation->f));
         continue;
       }
       for (const Entry& entry : *entries) learn(entry, *operation);

@@ -37,6 +37,17 @@ bool has_body_field(const std::string& text, Predicate matches) {
   return false;
 }
 
+// HTTP gateways for Redis pass on its errors as in {"GET": [false, "LOADING the dataset"]}.
+bool is_redis_error(const Value& body) {
+  if (!body.is_map() || body.as_map().size() != 1) return false;
+  const Value& result = body.as_map().front().second;
+  if (!result.is_list() || result.as_list().size() != 2) return false;
+  const Value& message = result.as_list().back();
+  if (result.as_list().front() != Value(false) || !message.is_string()) return false;
+  const std::size_t end = message.as_string().find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+  return end >= 3 && end != std::string::npos && message.as_string()[end] == ' ';
+}
+
 }  // namespace
 
 bool reports_deleted_row(const std::string& text) {
@@ -56,11 +67,12 @@ bool reports_lack_of_funds(const std::string& text) {
 }
 
 bool reports_errors(const std::string& text) {
-  if (text.find("\"error") == text.npos) return false;
+  if (!strings::contains_any(text, {"\"error", "[false,"})) return false;
   try {
     const Value body = parse_json(text);
     const Value* const errors = body.find("errors");
-    return (errors != nullptr && errors->is_list() && !errors->as_list().empty()) ||
+    return is_redis_error(body) ||
+           (errors != nullptr && errors->is_list() && !errors->as_list().empty()) ||
            (body.find("jsonrpc") != nullptr && !body.field_or_nil("error").is_nil());
   } catch (const JsonError&) {
     return false;

@@ -6,7 +6,7 @@
 
 namespace faultrig::live {
 
-// Returns whether the body is a GraphQL or JSON-RPC error.
+// Returns whether the body is a GraphQL, JSON-RPC or Redis error.
 bool reports_errors(const std::string& text);
 // Matches plain text such as "Error: database is locked", or the page of an uncaught exception.
 bool is_error_text(const std::string& text);

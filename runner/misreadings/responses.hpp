@@ -73,6 +73,8 @@ std::string explain_by_fallback_page(const InvalidRun& run);
 std::string explain_by_other_field(const InvalidRun& run);
 // Reads list many rows, but few of the added elements.
 std::string explain_by_other_column(const InvalidRun& run);
+// Dequeues return many items, but none of the enqueued values.
+std::string explain_by_other_payload(const InvalidRun& run);
 // Every SQL read returned its own key.
 std::string explain_by_key_column(const InvalidRun& run);
 // The value is not in the first column of a query.

@@ -44,8 +44,12 @@ std::vector<Operation> reading_field(const std::string& path,
     const auto field = response.fields.find(path);
     if (field == response.fields.end()) continue;
     Operation& operation = operations[response.index];
-    if (operation.f == "dequeue" && operation.output.is_nil()) continue;
     Value value = operation.f == "generate" ? field->second : as_number_if_possible(field->second);
+    // The wrong field may look like an empty queue, as the number of items left does.
+    if (operation.f == "dequeue" && operation.output.is_nil() &&
+        !written.contains(Value::list({Value(), value}))) {
+      continue;
+    }
     if (operation.f == "read" && operation.key) {
       value = without_run_offset(value);
       if (!written.contains(Value::list({*operation.key, value}))) {  // it may be old data
@@ -165,6 +169,29 @@ std::string explain_by_other_column(const InvalidRun& run) {
       "reads returned up to {} rows such as {}, but only {} of the {} elements; check that "
       "`client.read` and `client.answer` return the field that holds {{element}}",
       longest->size(), shown(longest->back().to_string()), found, added);
+}
+
+// The queue returns about one item for each enqueue, but never what was sent.
+std::string explain_by_other_payload(const InvalidRun& run) {
+  constexpr std::size_t min_items = 10;
+  const auto& responses = run.responses();
+  if (!responses.contains("enqueue") || !responses.contains("dequeue") ||
+      was_read_back(responses.at("enqueue"), run)) {
+    return "";
+  }
+  std::size_t items = 0;
+  Value example;
+  for (const SuccessResponse& dequeue : responses.at("dequeue")) {
+    if (run.operation_of(dequeue).output.is_nil()) continue;
+    example = run.operation_of(dequeue).output;
+    ++items;
+  }
+  const std::size_t enqueues = responses.at("enqueue").size();
+  if (items < std::max(min_items, enqueues / 2) || items > 2 * enqueues) return "";
+  return fmt::format(
+      "dequeues returned {} items such as {}, but none of the {} values sent; check the names in "
+      "`client.enqueue`, and the field in `client.answer`",
+      items, shown(example.to_string()), enqueues);
 }
 
 // A query such as SELECT * has the key as its first column.

@@ -1,0 +1,93 @@
+#include "runner/foreign_elements.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+
+#include "checkers/history/quoted_integer.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "checkers/promises.hpp"
+
+namespace faultrig {
+namespace {
+
+bool inserts_element(const Operation& operation) {
+  return operation.f == "add" || operation.f == "send";
+}
+
+bool lists_elements(const Operation& operation) {
+  return !inserts_element(operation) && operation.outcome == Outcome::ok &&
+         operation.output.is_list();
+}
+
+// A poll returns pairs of an offset and a message.
+const Value& element_in(const Value& entry) {
+  return entry.is_list() && entry.as_list().size() == 2 ? entry.as_list().back() : entry;
+}
+
+std::string explain_by_quoted_elements(std::span<const Operation> operations) {
+  const Value* example = nullptr;
+  for (const Operation& read : operations) {
+    if (!lists_elements(read)) continue;
+    for (const Value& entry : read.output.as_list()) {
+      example = &element_in(entry);
+      if (unquoted_integer(*example) == *example) return "";
+    }
+  }
+  if (example == nullptr) return "";
+  return fmt::format("clients sent numbers, but got back only strings such as {}; return numbers",
+                     shown(example->to_string()));
+}
+
+// Only reads before the first fault count, since a fault may corrupt data.
+std::string explain_by_old_elements(std::span<const Operation> operations, Time first_fault) {
+  std::map<Value, std::int64_t> sent_at;
+  for (const Operation& update : operations) {
+    if (inserts_element(update)) sent_at.try_emplace(update.input, update.invoked_at);
+  }
+  std::set<Value> read_keys;
+  for (const Operation& read : operations) {
+    if (!lists_elements(read) || !read.key || read.complete_time >= first_fault) continue;
+    if (read_keys.contains(*read.key)) continue;
+    // A poll may start after the old messages.
+    if (read.f != "poll" || read.input == Value(0)) read_keys.insert(*read.key);
+    for (const Value& entry : read.output.as_list()) {
+      const auto sent = sent_at.find(element_in(entry));
+      if (sent != sent_at.end() && sent->second < read.completed_at) continue;
+      return fmt::format(
+          "key {} held {} before any client had sent it, so the system seems to have old data; "
+          "this workload needs an empty one",
+          shown(read.key->to_string()), shown(element_in(entry).to_string()));
+    }
+  }
+  return "";
+}
+
+}  // namespace
+
+void doubt_foreign_elements(JudgedRun& run) {
+  const RunRecord& record = run.record;
+  const std::string& workload = record.plan.workload;
+  if (workload != "set" && workload != "cart" && workload != "kafka") return;
+  const bool has_other_anomaly =
+      std::ranges::any_of(run.judgement.verdicts, [&](const Verdict& one) {
+        return one.validity == Validity::invalid && !one.checker.starts_with(workload) &&
+               !is_promise(one.checker);
+      });
+  if (has_other_anomaly || record.dropped || !record.plan.workload_script.empty()) return;
+  const auto operations = run.history.operations();
+  std::string explanation = explain_by_quoted_elements(operations);
+  if (explanation.empty()) {
+    explanation = explain_by_old_elements(
+        operations, record.faults.empty() ? Time::max() : record.faults.front().started);
+  }
+  if (!explanation.empty())
+    downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);
+}
+
+}  // namespace faultrig
