@@ -12,6 +12,8 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/shown.hpp"
 #include "checkers/strings.hpp"
+#include "experiment/ignored_updates.hpp"
+#include "experiment/progress_watch.hpp"
 #include "experiment/skipped_elements.hpp"
 #include "experiment/stopped_service.hpp"
 #include "experiment/suspicion.hpp"
@@ -385,6 +387,16 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
                   malformed.size(), first.f, first.node, printable(first.error.value_or(""), 200)));
 }
 
+// An outage beyond `progress.within` that the host may have caused is no anomaly, but no pass.
+void doubt_outage_on_busy_host(const RunRecord& record, Verdict& verdict) {
+  if (!record.plan.has_own_manifest()) return;
+  for (const std::string& warning : record.warnings) {
+    if (warning.starts_with(progress_unchecked) && strings::contains(warning, host_overloaded)) {
+      add_doubt(verdict, {UnknownCause::undecided, std::string(checks::progress)}, warning);
+    }
+  }
+}
+
 // A promise that nobody tried was not kept. What is seen without clients stands.
 void doubt_what_saw_nothing(const History& history, std::vector<Verdict>& verdicts) {
   const std::string why = why_nothing_succeeded(history.operations());
@@ -494,6 +506,8 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
       doubt_skipped_elements(history.operations(), record, service);
     }
     doubt_stuck_locks(history.operations(), record, service);
+    doubt_ignored_updates(history.operations(), record, service);
+    doubt_outage_on_busy_host(record, service);
     const auto activity =
         std::find_if(judgement.verdicts.begin(), judgement.verdicts.end(),
                      [&](const Verdict& verdict) { return verdict.checker == service.checker; });

@@ -276,9 +276,8 @@ bool ProgressWatch::has_harmless_faults(const std::vector<NodeName>& majority) c
 std::string ProgressWatch::why_unchecked() const {
   if (has_byzantine_nodes_) return "a Byzantine node may delay the others";
   if (!starvation_.empty()) {
-    return fmt::format(
-        "a healthy majority served no client for {} ms, but the host was overloaded: {}",
-        within_.count(), starvation_);
+    return fmt::format("a healthy majority served no client for {} ms, but {}: {}", within_.count(),
+                       host_overloaded, starvation_);
   }
   if (!untried_.empty()) {
     return fmt::format(

@@ -29,6 +29,8 @@ namespace faultrig {
 
 // How the warning begins if a run has not measured any wait.
 inline constexpr const char* progress_unchecked = "`progress.within` was not checked: ";
+// Part of that warning if there was an outage, but the host may have caused it.
+inline constexpr const char* host_overloaded = "the host was overloaded";
 
 class ProgressWatch final : public RunObserver {
  public:

@@ -43,7 +43,7 @@ struct RegisterLoadOptions {
   int readers = 0;  // workers 0 ... readers - 1 only read
   // In a long run, a retired key is read once more after this long, before it may be dropped.
   Duration reread_after{};
-  bool sends_stale_cas = false;  // sends one cas for each key that expects an overwritten value
+  bool sends_stale_cas = false;  // for each key, one cas expects an old value and one a higher
 };
 
 // The keys that the main phase has used so far. Its generator passes them to the final one through

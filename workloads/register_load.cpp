@@ -115,8 +115,11 @@ class RegisterLoad : public Generator {
     } else {
       operation.f = "cas";
       // With the newest value alone, a fast system would hardly ever have to decline.
-      const bool is_stale = options_.sends_stale_cas && at.replaced && ++at.comparisons == 3;
-      const std::int64_t expected = is_stale ? *at.replaced : *at.seen;
+      const int turn = options_.sends_stale_cas && at.replaced ? ++at.comparisons : 0;
+      std::int64_t expected = *at.seen;
+      if (turn == 3) expected = at.replaced.value_or(expected);
+      // A value that is too high, and never written, shows a comparison with <= in place of ==.
+      if (turn == 6 && options_.distinct) expected = at.next_value++;
       operation.value = Value::list({Value(expected), Value(fresh_value(at, random))});
     }
   }

@@ -244,9 +244,12 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
         "No fault was injected, so check the requests with faultrig try.");
     if (strings::contains(advice_on_failures(report.operations), "--faults")) return;
   }
-  if (verdict.why == WhyUnknown{UnknownCause::no_success, "final read"} &&
-      strings::contains(advice_on_failures(report.operations), "--duration")) {
-    chapter.suggestions.emplace_back("The node logs may show why these reads failed.");
+  // More requests would not change what these runs have shown.
+  const bool has_symptom =
+      verdict.why == WhyUnknown{UnknownCause::no_success, "final read"} ||
+      (verdict.why.cause == UnknownCause::undecided && !verdict.why.subject.empty());
+  if (has_symptom && strings::contains(advice_on_failures(report.operations), "--duration")) {
+    chapter.suggestions.emplace_back("The node logs may show the cause.");
     return;
   }
   chapter.suggestions.emplace_back(

@@ -1,0 +1,127 @@
+#include "experiment/ignored_updates.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "checkers/invariants/convergence.hpp"
+#include "experiment/suspicion.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+// A holder may get its old token again, as long as others can have the lock in between. A reentrant
+// lock takes as many releases as acquires, so owners that may have acquired it twice do not count.
+std::string describe_ignored_releases(std::span<const Operation> operations) {
+  constexpr int min_repeats = 4, min_refusals = 20;
+  struct Lock {
+    std::set<Value> holders, nested;
+    std::optional<std::pair<Value, Value>> last_grant;  // its owner and token
+    int repeats = 0, refusals = 0;  // since that first occurred; refusals only while it seemed free
+  };
+  std::map<Value, Lock> locks;
+  for (const Operation& one : operations) {
+    const Value key = one.key.value_or(Value());
+    Lock& lock = locks[key];
+    if (one.f == "release") {
+      if (one.outcome == Outcome::ok) lock.holders.erase(one.input);
+      continue;
+    }
+    if (one.outcome == Outcome::fail) {
+      if (lock.holders.empty() && error_prefix(one.error.value_or("")) == "precondition-failed") {
+        ++lock.refusals;
+      }
+      continue;
+    }
+    if (!lock.holders.insert(one.input).second || one.outcome != Outcome::ok) {
+      lock.nested.insert(one.input);
+    }
+    const std::pair grant(one.input, one.output);
+    if (std::exchange(lock.last_grant, grant) != grant || lock.nested.contains(one.input)) {
+      lock.repeats = lock.refusals = 0;
+    } else if (++lock.repeats >= min_repeats && lock.refusals >= min_refusals) {
+      return fmt::format(
+          "releases seem to have no effect: lock {} gave its holder the same token after {} of "
+          "them, and declined all other clients; check the `release` request",
+          printable(key.to_string()), lock.repeats);
+    }
+  }
+  return "";
+}
+
+// A merge of replicas may bring deleted elements back, but not all of them.
+std::string describe_ignored_deletions(std::span<const Operation> operations) {
+  constexpr int min_deletions = 5;
+  std::map<Value, std::set<Value>> added, deleted;
+  int deletions = 0;
+  bool has_final_read = false;
+  for (const Operation& one : operations) {
+    if (one.outcome != Outcome::ok || !one.key) continue;
+    if (one.f == "add") added[*one.key].insert(one.input);
+    if (one.f == "delete" && !added[*one.key].empty()) {
+      deleted[*one.key].merge(added[*one.key]);
+      ++deletions;
+    }
+    if (one.f != final_read || !one.output.is_list() || !deleted.contains(*one.key)) continue;
+    has_final_read = true;
+    const std::set<Value> left(one.output.as_list().begin(), one.output.as_list().end());
+    if (!std::ranges::includes(left, deleted.at(*one.key))) return "";
+  }
+  if (!has_final_read || deletions < min_deletions) return "";
+  return fmt::format("none of {} acknowledged deletions removed an element from a cart", deletions);
+}
+
+// Another node may learn of a commit late, so only the one that acknowledged it has to list it.
+std::string describe_ignored_commits(std::span<const Operation> operations) {
+  constexpr Duration min_delay = std::chrono::seconds(2);
+  struct Log {
+    std::optional<Time> committed, listed;  // when each first happened
+    bool is_overdue = false;
+  };
+  std::map<std::pair<std::string, Value>, Log> logs;  // by node and key
+  bool has_listed_any = false;
+  for (const Operation& one : operations) {
+    if (one.outcome != Outcome::ok || !one.key) continue;
+    Log& log = logs[{one.node, *one.key}];
+    // Some programs leave out offset 0.
+    if (one.f == "commit_offsets" && one.input != Value(0) && !log.committed) {
+      log.committed = one.complete_time;
+    }
+    if (one.f != "list_committed_offsets" || !log.committed) continue;
+    if (!one.output.is_nil()) {
+      has_listed_any = true;
+      if (!log.listed) log.listed = one.complete_time;
+    } else if (log.listed && one.invoke_time > *log.listed) {
+      return fmt::format("{} listed a committed offset of log {} at {}, but none at {}", one.node,
+                         printable(one.key->to_string()), seconds(*log.listed),
+                         seconds(one.invoke_time));
+    } else if (one.invoke_time > *log.committed + min_delay) {
+      log.is_overdue = true;
+    }
+  }
+  const bool is_overdue =
+      std::ranges::any_of(logs, [](const auto& log) { return log.second.is_overdue; });
+  return is_overdue && !has_listed_any ? "commits were acknowledged, but none was ever listed" : "";
+}
+
+}  // namespace
+
+void doubt_ignored_updates(std::span<const Operation> operations, const RunRecord& record,
+                           Verdict& verdict) {
+  const RunPlan& plan = record.plan;
+  if (record.simulation || !plan.has_own_manifest() || !plan.workload_script.empty()) return;
+  const std::string reason = plan.workload == "lock"    ? describe_ignored_releases(operations)
+                             : plan.workload == "cart"  ? describe_ignored_deletions(operations)
+                             : plan.workload == "kafka" ? describe_ignored_commits(operations)
+                                                        : "";
+  if (!reason.empty()) add_doubt(verdict, {UnknownCause::undecided, possible_anomaly}, reason);
+}
+
+}  // namespace faultrig

@@ -1,0 +1,18 @@
+// Finds kinds of update that a system acknowledges, but seems to ignore. The checkers allow any one
+// of these to have no visible effect: a release, a cart's deletion, and a commit of an offset.
+// Cost: a lookup for each operation and each element of a final read.
+#pragma once
+
+#include <span>
+
+#include "checkers/history/history.hpp"
+#include "checkers/verdict.hpp"
+#include "harness/run/run_record.hpp"
+
+namespace faultrig {
+
+// Makes `verdict` unknown if a live run of the user's own manifest shows such updates.
+void doubt_ignored_updates(std::span<const Operation> operations, const RunRecord& record,
+                           Verdict& verdict);
+
+}  // namespace faultrig

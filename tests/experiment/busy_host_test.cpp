@@ -1,0 +1,28 @@
+#include <gtest/gtest.h>
+
+#include "experiment/evidence.hpp"
+#include "experiment/progress_watch.hpp"
+#include "workloads/register.hpp"
+
+namespace faultrig {
+namespace {
+
+Validity validity_with_unchecked_progress(const std::string& reason) {
+  RunRecord record;
+  record.plan.target = "./target.toml";
+  record.ready = Time{};
+  record.main_ended = std::chrono::seconds(1);
+  record.warnings = {progress_unchecked + reason};
+  Judgement judgement;
+  judgement.validity = Validity::valid;
+  check_evidence(History(), RegisterCodec(), record, judgement);
+  return judgement.validity;
+}
+
+TEST(BusyHost, leaves_a_run_with_a_long_outage_unknown) {
+  EXPECT_EQ(validity_with_unchecked_progress(host_overloaded), Validity::unknown);
+  EXPECT_EQ(validity_with_unchecked_progress("no majority was healthy"), Validity::valid);
+}
+
+}  // namespace
+}  // namespace faultrig
