@@ -26,7 +26,7 @@ std::string advice_for(const std::vector<std::string>& lines) {
         (says("not permitted") || says("run as") || says("as root") || says("be run"))) {
       return "the program refuses to run as root; set node.user = 1000 in the manifest";
     }
-    if (says("/tmp/") && says("No such file")) {
+    if (says("/tmp/") && says("No such file") && !says("loading shared libraries")) {
       return "each node has a private /tmp, so put the file next to the manifest";
     }
   }
