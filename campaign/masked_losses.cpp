@@ -12,6 +12,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/quoted_integer.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "experiment/suspicion.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -150,6 +151,11 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
     const std::string lead = fmt::format("{} may hide losses, and a control run {}", updates, kind);
     if (const std::string why = why_unfinished(run); !why.empty()) {
       return {fmt::format("{} did not finish: {}", lead, why), std::string(checks::activity)};
+    }
+    const Verdict* const suspicion = suspicion_in(run.result.verdicts);
+    if (kind == no_faults_kind && suspicion != nullptr && is_undecided_check(*suspicion)) {
+      return {fmt::format("a control run {} may have shown a bug: {}", kind, run.result.reason()),
+              std::string(checks::activity)};
     }
     if (std::ranges::any_of(run.result.verdicts, is_undecided_check)) {
       warning.reason = fmt::format("{} had no verdict: {}", lead, run.result.reason());

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "experiment/suspicion.hpp"
 #include "harness/client.hpp"
@@ -157,15 +158,25 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
     std::set<Value> possible_holders;
     bool was_granted = false;
     Time free_since{}, last_refusal{};
-    std::size_t refusals = 0;  // since then
+    std::size_t refusals = 0;              // since then
+    std::vector<const Operation*> errors;  // its last acquires, while other locks were granted
   };
   std::map<Value, Lock> locks;
+  int grants = 0;
+  std::map<Value, int> grants_at_error;  // by lock
   for (const Operation& operation : operations) {
     Lock& lock = locks[operation.key.value_or(Value())];
     const std::string error = operation.error.value_or("");
     constexpr int status_locked = 423;
     const bool is_declined =
         error_prefix(error) == "precondition-failed" || http_status_in(error) == status_locked;
+    if (operation.f == "acquire" && (operation.outcome == Outcome::ok || is_declined)) {
+      lock.errors.clear();
+      if (!is_declined) ++grants;
+    } else if (operation.f == "acquire" && http_status_in(error) == 500 &&
+               std::exchange(grants_at_error[operation.key.value_or(Value())], grants) < grants) {
+      lock.errors.push_back(&operation);
+    }
     if (operation.f == "acquire" && operation.outcome != Outcome::fail) {
       lock.possible_holders.insert(operation.input);
       lock.was_granted = lock.was_granted || operation.outcome == Outcome::ok;
@@ -178,6 +189,14 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
     }
   }
   for (const auto& [key, lock] : locks) {
+    if (lock.errors.size() >= min_failed_updates &&
+        lock.errors.back()->invoke_time - lock.errors.front()->invoke_time >= min_time_stuck) {
+      return add_doubt(
+          verdict, {UnknownCause::undecided, possible_anomaly},
+          fmt::format("unlike other locks, lock {} could not be acquired after {}: {}",
+                      printable(key.to_string()), seconds(lock.errors.front()->invoke_time),
+                      printable(lock.errors.back()->error.value_or(""))));
+    }
     if (!lock.was_granted || lock.refusals < min_refused_acquires ||
         lock.last_refusal - lock.free_since < min_time_stuck) {
       continue;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "checkers/invariants/transfers.hpp"
+#include "experiment/suspicion.hpp"
 
 namespace faultrig {
 namespace {
@@ -45,14 +46,22 @@ std::string blind_spot_of_counter(const JudgedRun& run) {
                             unknown);
 }
 
-std::string blind_spot_of_queue(const JudgedRun& run) {
-  for (const Verdict& verdict : run.judgement.verdicts) {
+// Without faults, nothing excuses several missing elements, so they make the run unknown.
+std::string blind_spot_of_queue(JudgedRun& run) {
+  constexpr std::uint64_t min_missing = 3;
+  for (Verdict& verdict : run.judgement.verdicts) {
     for (const auto& [name, count] : verdict.statistics) {
       if (name != "possibly taken" || count == "0") continue;
-      return fmt::format(
+      std::string text = fmt::format(
           "acknowledged elements that never came out ({}) may have been taken by dequeues with an "
-          "unknown outcome, or lost; milder faults leave fewer in doubt",
+          "unknown outcome, or lost",
           count);
+      if (!run.record.faults.empty()) return text + "; milder faults leave fewer in doubt";
+      if (std::stoull(count) < min_missing) return text;
+      add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
+                text + ", although no fault was injected");
+      run.judgement.validity = Validity::unknown;
+      return "";
     }
   }
   return "";

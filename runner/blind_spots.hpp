@@ -5,7 +5,8 @@
 
 namespace faultrig {
 
-// Adds such a warning to the record, if the run is valid and its manifest is the user's own.
+// Adds such a warning to the record, if the run is valid and its manifest is the user's own. A
+// queue that lacks several elements although it had no faults becomes unknown instead.
 void warn_of_blind_spots(JudgedRun& run);
 
 }  // namespace faultrig

@@ -36,9 +36,9 @@
 #include "runner/blind_spots.hpp"
 #include "runner/bundled.hpp"
 #include "runner/compose_start.hpp"
-#include "runner/foreign_elements.hpp"
 #include "runner/hints/hints.hpp"
 #include "runner/interruption.hpp"
+#include "runner/list_mistakes.hpp"
 #include "runner/long_run/long_run.hpp"
 #include "runner/machine/machine_turn.hpp"
 #include "runner/machine/vm_context.hpp"
@@ -172,7 +172,7 @@ class LiveRunner final : public InProcessRunner {
     }
     if (run.judgement.validity == Validity::invalid && has_user_setup(plan, experiment.manifest)) {
       doubt_unread_count(run);
-      doubt_foreign_elements(run);
+      doubt_list_mistakes(run);
     }
     warn_of_blind_spots(run);
     RunCosts& costs = *run.record.costs;

@@ -222,6 +222,13 @@ std::string explain_by_refusals(const InvalidRun& run) {
     for (auto& [mark, group] : by_mark) {
       if (group.size() == responses.size() || are_all_retries(group, retries)) continue;
       if (promises_work(*group.front()) || confirms_update(*group.front(), run)) continue;
+      const auto grants_lock = [](const SuccessResponse* one) {
+        return std::ranges::any_of(one->fields, [](const auto& field) {
+          return (field.first == "acquired" || field.first == "granted") &&
+                 field.second == Value(true);
+        });
+      };
+      if (f == "acquire" && std::ranges::all_of(group, grants_lock)) continue;
       const bool claims_earlier_effect =
           !retries.empty() && std::ranges::all_of(group, [](const auto* one) {
             return live::mentions_duplicate(one->text);
@@ -235,9 +242,12 @@ std::string explain_by_refusals(const InvalidRun& run) {
   groups.resize(std::min(groups.size(), max_readings));
   for (const ResponseGroup& group : groups) {
     if (recheck_with(Outcome::fail, group, run) != Validity::valid) continue;
-    return fmt::format(
-        "{}, but they may be refusals; name the field that shows success in `client.{}_answer`",
-        describe_group(group, run), run.operation_of(*group.front()).f);
+    const std::string& f = run.operation_of(*group.front()).f;
+    // `acquire_answer` has to name the token.
+    const std::string remedy =
+        f == "acquire" ? "if so, have the server decline with status 409, or use a client program"
+                       : fmt::format("name the field that shows success in `client.{}_answer`", f);
+    return fmt::format("{}, but they may be refusals; {}", describe_group(group, run), remedy);
   }
   return "";
 }

@@ -15,10 +15,11 @@ def respond(kind, body):
     counts[kind] += 1
     if kind in ("add", "send"):
         item = body.get("element", body.get("msg"))
-        lists[key].append(str(item) if mode == "strings" else item)
+        lists[key].append({"strings": str(item), "objects": {"sku": item}}.get(mode, item))
         return {"offset": len(lists[key]) - 1}
     if kind == "read":
-        return {"value": values.get(key) if mode.startswith("cas") else list(lists[key])}
+        page = lists[key][:20 if mode == "pages" else None]
+        return {"value": values.get(key) if mode.startswith("cas") else page}
     if kind == "poll":
         return {"msgs": {log: list(enumerate(lists[log]))[first:]
                          for log, first in body["offsets"].items()}}

@@ -13,6 +13,10 @@ for workload in cart kafka set; do
   run 2 $workload strings
   expect_output 'only strings'
 done
+run 2 cart objects
+expect_output 'only objects'
+run 2 cart pages
+expect_output 'stopped at 20 elements'
 run 1 cart one-cart
 run 0 cart correct --set workload.delete_weight=1
 run 2 cart ignores --set workload.delete_weight=1

@@ -9,7 +9,7 @@ import time
 from json_http import call, serve
 
 role, option = sys.argv[1:]
-reads, pops = [], itertools.count()
+reads, outages, pops = [], [], itertools.count()
 lock, file = threading.Lock(), "/dev/shm/store.db" if option == "shm" else "store.db"
 
 
@@ -36,12 +36,14 @@ def api(method, path, body):
     if option == "lags" and path == "/balances":
         reads.append((time.monotonic(), call("store", method, path)))
         return 200, max([read for read in reads if read[0] < time.monotonic() - 4] or reads[:1])[1]
-    if option == "drops-replies" and path == "/pop" and next(pops) in range(60, 90):
-        call("store", method, path, body)
-        return 500, "the response was lost"
+    drops_replies = option == "always-drops" or (option == "drops-replies" and outages)
     try:
-        return 200, call("store", method, path, body)
+        result = call("store", method, path, body)
+        if drops_replies and path == "/pop" and result is not None and next(pops) in range(3, 13):
+            return 500, "the response was lost"
+        return 200, result
     except OSError:
+        outages.append(path)
         if option == "swallows" and path in ("/push", "/transfer"):
             return 200, {"saved": True}
         raise

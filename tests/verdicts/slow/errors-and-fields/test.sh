@@ -9,3 +9,9 @@ expect_exit 2 "${run[@]}" --set 'client.enqueue=POST /push {"num": {value}}'
 expect_output 'names in .client.enqueue'
 expect_exit 2 "${run[@]}" -w lock --set workload.locks=1
 expect_output 'seem to have no effect'
+expect_exit 2 "${run[@]}" --set 'client.dequeue=POST /lossy'
+expect_output 'although no fault was injected'
+body='{"key": {key}, "owner": {owner}}'
+expect_exit 2 faultrig run ./target.toml --faults none --duration 4s --rate 150 --seed 1 -w lock \
+  --set "client.acquire=POST /take $body" --set "client.release=POST /free $body"
+expect_output 'lock 1 could not be acquired'

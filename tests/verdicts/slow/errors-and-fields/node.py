@@ -1,4 +1,4 @@
-"""A queue, IDs and a lock whose release does nothing."""
+"""A queue, IDs, a lock whose release does nothing, and one that breaks."""
 import itertools
 import threading
 
@@ -16,6 +16,16 @@ def route(method, path, body):
             queue.append(str(body.get("n")))
         elif path == "/pop":
             return 200, {"data": queue.pop(0) if queue else None, "left": len(queue)}
+        elif path == "/lossy":
+            item = queue.pop(0) if queue else None
+            return 500 if item and item.endswith("7") else 200, {"data": item}
+        elif path == "/free":
+            owners.pop(body["key"] if owners.get(body["key"]) == body["owner"] else None, None)
+        elif path == "/take":
+            if (token := next(numbers)) > 20 and body["key"] == 1:
+                return 500, None
+            is_granted = owners.setdefault(body["key"], body["owner"]) == body["owner"]
+            return 200 if is_granted else 409, token
         elif method == "PUT":
             return 200 if owners.setdefault(path, body) == body else 409, 1
         return 200, None

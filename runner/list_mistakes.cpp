@@ -1,4 +1,4 @@
-#include "runner/foreign_elements.hpp"
+#include "runner/list_mistakes.hpp"
 
 #include <fmt/format.h>
 
@@ -11,6 +11,7 @@
 
 #include "checkers/history/quoted_integer.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/convergence.hpp"
 #include "checkers/promises.hpp"
 
 namespace faultrig {
@@ -30,18 +31,18 @@ const Value& element_in(const Value& entry) {
   return entry.is_list() && entry.as_list().size() == 2 ? entry.as_list().back() : entry;
 }
 
-std::string explain_by_quoted_elements(std::span<const Operation> operations) {
+std::string explain_by_element_type(std::span<const Operation> operations) {
   const Value* example = nullptr;
   for (const Operation& read : operations) {
     if (!lists_elements(read)) continue;
     for (const Value& entry : read.output.as_list()) {
       example = &element_in(entry);
-      if (unquoted_integer(*example) == *example) return "";
+      if (!example->is_map() && unquoted_integer(*example) == *example) return "";
     }
   }
   if (example == nullptr) return "";
-  return fmt::format("clients sent numbers, but got back only strings such as {}; return numbers",
-                     shown(example->to_string()));
+  return fmt::format("clients sent numbers, but got back only {} such as {}; return numbers",
+                     example->is_map() ? "objects" : "strings", shown(example->to_string()));
 }
 
 // Only reads before the first fault count, since a fault may corrupt data.
@@ -68,9 +69,33 @@ std::string explain_by_old_elements(std::span<const Operation> operations, Time 
   return "";
 }
 
+// Every cart that lacks elements is exactly as long as the longest that any read has returned.
+std::string explain_by_cart_pages(std::span<const Operation> operations) {
+  constexpr std::size_t min_page_size = 10;
+  std::map<Value, std::size_t> added;
+  std::size_t longest = 0;
+  for (const Operation& one : operations) {
+    if (one.f == "add" && one.outcome == Outcome::ok) ++added[one.key.value_or(Value())];
+    if (lists_elements(one)) longest = std::max(longest, one.output.as_list().size());
+  }
+  std::set<Value> full;
+  for (const Operation& read : operations) {
+    if (read.f != final_read || !lists_elements(read) || !read.key) continue;
+    const std::size_t length = read.output.as_list().size();
+    if (length >= added[*read.key]) continue;
+    if (length < longest) return "";
+    full.insert(*read.key);
+  }
+  if (full.size() < 2 || longest < min_page_size) return "";
+  return fmt::format(
+      "{} carts stopped at {} elements, so the list seems to have pages; have a read "
+      "return the whole cart",
+      full.size(), longest);
+}
+
 }  // namespace
 
-void doubt_foreign_elements(JudgedRun& run) {
+void doubt_list_mistakes(JudgedRun& run) {
   const RunRecord& record = run.record;
   const std::string& workload = record.plan.workload;
   if (workload != "set" && workload != "cart" && workload != "kafka") return;
@@ -81,11 +106,12 @@ void doubt_foreign_elements(JudgedRun& run) {
       });
   if (has_other_anomaly || record.dropped || !record.plan.workload_script.empty()) return;
   const auto operations = run.history.operations();
-  std::string explanation = explain_by_quoted_elements(operations);
+  std::string explanation = explain_by_element_type(operations);
   if (explanation.empty()) {
     explanation = explain_by_old_elements(
         operations, record.faults.empty() ? Time::max() : record.faults.front().started);
   }
+  if (explanation.empty()) explanation = explain_by_cart_pages(operations);
   if (!explanation.empty())
     downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);
 }

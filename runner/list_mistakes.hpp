@@ -1,0 +1,13 @@
+// Rules out mistakes in the setup that make a list differ from what clients sent: old data, numbers
+// that come back as strings or objects, and a cart with pages. Cost: a lookup for each element
+// read.
+#pragma once
+
+#include "experiment/checked_run.hpp"
+
+namespace faultrig {
+
+// Makes an invalid run of `set`, `cart` or `kafka` unknown if it shows one of these mistakes.
+void doubt_list_mistakes(JudgedRun& run);
+
+}  // namespace faultrig
