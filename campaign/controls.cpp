@@ -322,7 +322,7 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
 
 std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
   RunRecord& record = trial.run.record;
-  if (!record.plan.has_own_manifest() || !ran_to_completion(trial) || !record.interrupted.empty() ||
+  if (!record.plan.has_own_manifest() || !ran_to_completion(trial) || record.interrupted ||
       !has_user_setup(record.plan, runner_.experiment().manifest) || cancellation_.is_requested()) {
     return {};
   }

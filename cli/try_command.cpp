@@ -153,17 +153,18 @@ class Tryout final : public RunObserver {
     if (setup_ == nullptr || !problem_.empty()) return;
     if (setup_->error()) {
       problem_ = capital(setup_->error()->object);
-    } else if (steps_.empty() && has_success_ && record.environment_error.empty()) {
+    } else if (steps_.empty() && has_success_ && !record.environment_error) {
       problem_ = setup_->what_is_missing();
     }
   }
 
   ExitCode conclude(const RunRecord& record, const std::string& next_command) const {
     std::fflush(stdout);
-    if (record.stopped_by == StopCause::signal) return ExitCode::interrupted;
-    if (!record.environment_error.empty() && problem_.empty()) {
-      fmt::print(stderr, "error: {}\n", visible(record.environment_error));
-      for (const std::string& line : record.last_lines.value_or(LastLines()).lines) {
+    if (record.interrupted.cause == StopCause::signal) return ExitCode::interrupted;
+    if (record.environment_error && problem_.empty()) {
+      fmt::print(stderr, "error: {}\n", visible(record.environment_error->message));
+      for (const std::string& line :
+           record.environment_error->last_lines.value_or(LastLines()).lines) {
         fmt::print(stderr, "  | {}\n", shown_safely(line));
       }
       return ExitCode::environment;

@@ -35,7 +35,7 @@ void doubt_fickle_nodes(const RunRecord& record, Judgement& judgement) {
 // If `client.refusals` lists the redirect that follows a success, no update seems to work, and the
 // setup error says so.
 void doubt_misread_redirects(const RunRecord& record, Judgement& judgement) {
-  if (record.environment_error.empty()) return;
+  if (!record.environment_error) return;
   const auto is_redirected = [](const BrokenProperties::Finding& finding) {
     return finding.property == "applied-but-rejected" && !finding.operations.empty() &&
            http_status_in(finding.operations.front().error.value_or("")) / 100 == 3;
@@ -162,7 +162,7 @@ bool was_still_draining(const RunRecord& record, std::span<const Operation> oper
 // A queue that keeps failing with items inside may be damaged, so a search must not pass over it.
 void suspect_undrained_queue(JudgedRun& run) {
   const RunRecord& record = run.record;
-  if (record.simulation || !record.recovered || !record.interrupted.empty()) return;
+  if (record.simulation || !record.recovered || record.interrupted) return;
   const auto verdict = std::ranges::find(run.judgement.verdicts, "total-queue", &Verdict::checker);
   if (verdict == run.judgement.verdicts.end() || verdict->validity != Validity::unknown) return;
   std::size_t failed = 0, succeeded = 0;
@@ -205,8 +205,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
 
 void downgrade_losses_before_final_reads(const RunRecord& record, const History& history,
                                          Judgement& judgement) {
-  const bool was_cut_short = !record.interrupted.empty() || !record.environment_error.empty();
-  if (!was_cut_short && !was_still_draining(record, history.operations())) return;
+  if (!was_cut_short(record) && !was_still_draining(record, history.operations())) return;
   const auto may_be_late = [](const BrokenProperties::Finding& finding) {
     return (finding.property == "lost" || finding.property == "vanished") &&
            std::ranges::none_of(finding.operations, is_final_read);
@@ -221,7 +220,7 @@ void downgrade_losses_before_final_reads(const RunRecord& record, const History&
         std::ranges::all_of(broken->findings, may_be_late)) {
       verdict.validity = Validity::unknown;
       verdict.reasons = {
-          was_cut_short
+          was_cut_short(record)
               ? "the run ended before its final reads, so the elements that its last reads "
                 "lack may only be late"
               : "items were still arriving when the final dequeues ended, so the missing "

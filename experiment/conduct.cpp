@@ -354,11 +354,13 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
   elections.note_in(record);
   progress.note_in(record);
   catch_up.note_in(record);
+
+  // These steps build on the observers' results.
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();
   if (setup && context.folder != nullptr && traits_of(plan.backend).runs_in_namespaces) {
     note_misplaced_data(*context.folder, manifest, record);
   }
-  if (shared_data) shared_data->note_in(record);
+  if (shared_data) shared_data->note_shared_database(record);
   record.target_summary = manifest.summary;
   for (const std::string& text :
        {existing_data ? describe_avoidance(*existing_data) : "",

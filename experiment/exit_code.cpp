@@ -21,8 +21,8 @@ ExitCode exit_code_of(Validity validity) {
 
 ExitCode exit_code_of(Validity validity, const RunRecord& record) {
   if (validity == Validity::invalid) return ExitCode::anomaly;
-  if (!record.environment_error.empty()) return ExitCode::environment;
-  if (record.stopped_by == StopCause::signal) return ExitCode::interrupted;
+  if (record.environment_error) return ExitCode::environment;
+  if (record.interrupted.cause == StopCause::signal) return ExitCode::interrupted;
   return exit_code_of(validity);
 }
 

@@ -91,11 +91,13 @@ void judge_families(const RunRecord& record, Verdict& verdict) {
 }
 
 void judge_phases(const RunRecord& record, Verdict& verdict) {
-  if (!record.environment_error.empty()) {
-    add_doubt(verdict, {UnknownCause::refused}, "environment error: " + record.environment_error);
+  if (record.environment_error) {
+    add_doubt(verdict, {UnknownCause::refused},
+              "environment error: " + record.environment_error->message);
   }
-  if (!record.interrupted.empty()) {
-    add_doubt(verdict, {UnknownCause::cut_short}, "the run was cut short: " + record.interrupted);
+  if (record.interrupted) {
+    add_doubt(verdict, {UnknownCause::cut_short},
+              "the run was cut short: " + record.interrupted.why);
   }
   if (!record.ready) {
     add_doubt(verdict, {UnknownCause::never_ready}, "the target never became ready");

@@ -9,14 +9,6 @@
 #include "reports/words.hpp"
 
 namespace faultrig {
-namespace {
-
-// By the user or by the machine: nobody knows what would have come.
-bool was_cut_short(const RunRecord& record) {
-  return !record.interrupted.empty() || !record.environment_error.empty();
-}
-
-}  // namespace
 
 Verdict judge_invariants(const RunRecord& record) {
   Verdict verdict;

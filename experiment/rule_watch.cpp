@@ -225,7 +225,7 @@ void RuleWatch::note_gaps(const RunRecord& record) {
 void RuleWatch::note_ends(const RunRecord& record) {
   for (const NodeRecord& node : record.nodes) {
     if (!node.deaths.empty()) checker_.note_end(node.name);
-    if (!record.environment_error.empty()) checker_.note_gap(node.name);
+    if (record.environment_error) checker_.note_gap(node.name);
   }
   if (record.healed) checker_.note_healed(*record.healed);
 }

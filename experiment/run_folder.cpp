@@ -275,8 +275,8 @@ RunResult result_of(const JudgedRun& run) {
   result.figures = run.figures;
   if (record.simulation) result.digest = record.simulation->digest;
   result.version = record.version;
-  result.interrupted = record.interrupted;
-  result.stopped_by = record.stopped_by;
+  result.interrupted = record.interrupted.why;
+  result.stopped_by = record.interrupted.cause;
   return result;
 }
 

@@ -84,7 +84,7 @@ void SharedDataWatch::look_for_other_runs() {
   has_overlapped_ = has_overlapped_ || lock_whole_file(manifest_, F_OFD_GETLK, F_WRLCK) != F_UNLCK;
 }
 
-void SharedDataWatch::note_in(RunRecord& record) {
+void SharedDataWatch::note_shared_database(RunRecord& record) {
   look_for_other_runs();
   const bool has_replicas = record.catch_up && record.has_empty_data && record.nodes.size() > 1;
   if (!has_overlapped_ && !has_replicas) return;

@@ -19,8 +19,9 @@ class SharedDataWatch final : public RunObserver {
   SharedDataWatch(const TargetManifest& manifest, std::filesystem::file_time_type started);
   RunHooks attach(RunParts& parts) override;
   Stop on_tick() override;
-  // Sets `shared_file` and `catch_up->setup_doubt`. Call it after note_misplaced_data.
-  void note_in(RunRecord& record) override;
+  // Sets `shared_file`, and `catch_up->setup_doubt` if the replicas share a database. It needs the
+  // finished record, with the results of all observers and of note_misplaced_data.
+  void note_shared_database(RunRecord& record);
 
  private:
   void look_for_other_runs();

@@ -56,7 +56,7 @@ class EarliestEnds {
 void doubt_skipped_elements(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict) {
   if (record.simulation || record.plan.workload != "queue" || !record.plan.has_own_manifest() ||
-      !record.recovered || !record.interrupted.empty() || record.dropped) {
+      !record.recovered || record.interrupted || record.dropped) {
     return;
   }
   std::map<Value, const Operation*> enqueues;

@@ -443,7 +443,8 @@ void StatusChecker::note_in(RunRecord& record) const {
   }
   if (inferred_violation_ && knows_role_changes_) found.push_back(*inferred_violation_);
   if (!found.empty() && !partial_number_.empty()) {
-    record.status.emplace().not_checked.push_back(partial_number_);
+    if (!record.status) record.status.emplace();
+    record.status->not_checked.push_back(partial_number_);
     return;
   }
   std::erase_if(found, [&](const BrokenInvariant& one) {
@@ -464,7 +465,9 @@ void StatusChecker::note_in(RunRecord& record) const {
     record.warnings.emplace_back("leaders were not checked: no line matched `roles.leader_log`");
   }
   if (!record.ready || !(term_ || vote_ || state_ || has_query_ || !about_peer.empty())) return;
-  std::vector<std::string>& not_checked = record.status.emplace(counts_).not_checked;
+  const std::optional<StatusRecord> of_others = std::exchange(record.status, counts_);
+  std::vector<std::string>& not_checked = record.status->not_checked;
+  if (of_others) std::ranges::copy(of_others->not_checked, std::back_inserter(not_checked));
   if (!about_peer.empty()) {
     not_checked.push_back(
         "a pattern under [roles] seems to match the terms or votes of other nodes: " + about_peer);

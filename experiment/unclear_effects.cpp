@@ -108,7 +108,7 @@ void doubt_unclear_effects(std::span<const Operation> operations, const RunRecor
     if (operation.f == "add") attempts[operation.input].push_back(&operation);
     if (operation.f == "read" && operation.output.is_list()) reads.push_back(&operation);
   }
-  if (reads.empty() || !record.recovered || !record.interrupted.empty()) return;
+  if (reads.empty() || !record.recovered || record.interrupted) return;
   const Operation& last_read = *reads.back();
   const std::set<Value> rows(last_read.output.as_list().begin(), last_read.output.as_list().end());
   for (const auto& [element, adds] : attempts) {

@@ -27,8 +27,9 @@ void note_varied_options(const TargetManifest& manifest, RunRecord& record) {
     record.varied_options.push_back(
         fmt::format("{} = {}", option.name, toml_value(value->second.value)));
   }
-  if (record.unready.empty() || record.varied_options.empty()) return;
-  record.environment_error += fmt::format(
+  std::optional<RunError>& error = record.environment_error;
+  if (!error || error->unready.empty() || record.varied_options.empty()) return;
+  error->message += fmt::format(
       "; this run has {}: if the system rejects such a value, narrow [vary] in the manifest",
       fmt::join(record.varied_options, ", "));
 }

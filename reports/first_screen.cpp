@@ -161,10 +161,10 @@ void print_run(const Report& report, std::string_view lead, ScreenText& text) {
   for (std::size_t i = 0; i < figures.size() && figures.size() > 1; ++i) {
     text.entry(i == 0 ? "messages" : "", figures[i]);
   }
-  if (!record.environment_error.empty() && !says_the_same(lead, record.environment_error)) {
-    text.entry("error", record.environment_error);
+  if (record.environment_error && !says_the_same(lead, record.environment_error->message)) {
+    text.entry("error", record.environment_error->message);
   }
-  if (!record.interrupted.empty()) text.entry("interrupted", record.interrupted);
+  if (record.interrupted) text.entry("interrupted", record.interrupted.why);
   if (!record.saw_enough.empty()) text.entry("ended early", record.saw_enough);
   const std::vector<std::string> warnings = warnings_of(record);
   for (std::size_t i = 0; i < warnings.size() && i < max_warnings; ++i) {
@@ -185,7 +185,7 @@ std::string first_screen(const Report& report, const Story& told, const Screen& 
   ScreenText text(screen.width);
   const std::string verdict = painted(report.validity, screen.colour);
   const bool has_error = report.validity == Validity::unknown && report.record != nullptr &&
-                         !report.record->environment_error.empty();
+                         report.record->environment_error;
   if (has_error) {  // every checker would only say that the history is incomplete
     text.line(verdict + ": the run could not " +
               (report.operations.empty() ? "start" : "be completed"));

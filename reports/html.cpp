@@ -233,8 +233,8 @@ std::string recovery_part(const RunRecord& record) {
                                  escape_markup(capital(recovery_words(record))));
   std::vector<std::string> troubles = crash_warnings(record);
   troubles.insert(troubles.end(), record.warnings.begin(), record.warnings.end());
-  if (!record.environment_error.empty()) troubles.push_back(record.environment_error);
-  if (!record.interrupted.empty()) troubles.push_back("interrupted: " + record.interrupted);
+  if (record.environment_error) troubles.push_back(record.environment_error->message);
+  if (record.interrupted) troubles.push_back("interrupted: " + record.interrupted.why);
   if (!record.saw_enough.empty()) troubles.push_back("ended early: " + record.saw_enough);
   for (const Connectivity::Broken& broken : record.connectivity.broken) {
     troubles.push_back(

@@ -293,7 +293,7 @@ static void list_verdict_file(StoredFields& fields, VerdictSummary& summary, con
   const RunRecord& record = *report->record;
   fields.write_only("target", record.plan.target);
   fields.write_only("folder", record.folder);
-  fields.write_only("interrupted", record.interrupted);
+  fields.write_only("interrupted", record.interrupted.why);
   fields.write_only("saw_enough", record.saw_enough);
   fields.group("recovery", [&](StoredFields& recovery) {
     recovery.write_only("healed_ns", record.healed);
@@ -325,7 +325,7 @@ VerdictSummary verdict_summary(const Report& report) {
   summary.workload = record.plan.workload;
   summary.bugs = record.plan.bugs;
   summary.repeat_with = record.repeat_with;
-  summary.environment_error = record.environment_error;
+  if (record.environment_error) summary.environment_error = record.environment_error->message;
   return summary;
 }
 

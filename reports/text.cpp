@@ -153,8 +153,8 @@ std::string run_part(const Report& report) {
   text += block("crash sites", crash_site_lines(record.crash_sites));
   text += block("recovery", {recovery_words(record)});
   if (record.costs) text += block("cost", {cost_words(*record.costs)});
-  if (!record.environment_error.empty()) text += block("error", {record.environment_error});
-  if (!record.interrupted.empty()) text += block("interrupted", {record.interrupted});
+  if (record.environment_error) text += block("error", {record.environment_error->message});
+  if (record.interrupted) text += block("interrupted", {record.interrupted.why});
   if (!record.saw_enough.empty()) text += block("ended early", {record.saw_enough});
   if (record.dropped) text += block("long run", {dropped_words(*record.dropped)});
   text += block("warnings", warnings_of(record));

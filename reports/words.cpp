@@ -111,9 +111,9 @@ bool in_force(const FaultRecord& fault, Time from, Time to) {
 
 std::string why_unmeasured(const RunRecord& record) {
   if (record.connected && record.recovered) return "";
-  if (!record.interrupted.empty()) return "the run was interrupted";
+  if (record.interrupted) return "the run was interrupted";
   if (!record.saw_enough.empty()) return "the run ended at its first violation";
-  if (!record.environment_error.empty()) return "an environment error ended the run before that";
+  if (record.environment_error) return "an environment error ended the run before that";
   const bool none_runs =
       !record.nodes.empty() &&
       std::all_of(record.nodes.begin(), record.nodes.end(),

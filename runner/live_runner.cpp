@@ -91,7 +91,7 @@ class ClientSetupWatch final : public RunObserver {
   void note_in(RunRecord& record) override {
     clients_.is_setup_suspect = nullptr;
     if (clients_.has_response || clients_.likely_cause.empty()) return;
-    if (!record.environment_error.empty()) return;
+    if (record.environment_error) return;
     record.warnings.push_back("the likely cause of the failed requests: " + clients_.likely_cause);
   }
 

@@ -42,9 +42,10 @@ std::string junit_of(const Report& report) {
 
 // What a node wrote last is shown once and as it is, not within the sentences of a report.
 std::string last_lines_of(const RunRecord& record) {
-  if (!record.last_lines || record.simulation) return "";
-  std::string text = fmt::format("\nThe last lines of {}:\n", record.last_lines->file);
-  for (const std::string& line : record.last_lines->lines) text += "  " + visible_line(line) + "\n";
+  const std::optional<RunError>& error = record.environment_error;
+  if (!error || !error->last_lines || record.simulation) return "";
+  std::string text = fmt::format("\nThe last lines of {}:\n", error->last_lines->file);
+  for (const std::string& line : error->last_lines->lines) text += "  " + visible_line(line) + "\n";
   return text;
 }
 

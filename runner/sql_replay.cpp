@@ -31,9 +31,9 @@ class SqlReplay final : public RunObserver {
 
   ExitCode conclude(const RunRecord& record) const {
     if (error_) std::rethrow_exception(error_);
-    if (!code_ && record.stopped_by == StopCause::signal) return ExitCode::interrupted;
+    if (!code_ && record.interrupted.cause == StopCause::signal) return ExitCode::interrupted;
     if (!code_) {
-      throw EnvironmentError("cannot start", "the cluster again: " + record.environment_error, 0,
+      throw EnvironmentError("cannot start", "the cluster again: " + why_cut_short(record), 0,
                              fmt::format("the logs of its nodes are in {}/nodes", record.folder));
     }
     std::error_code ignored;

@@ -81,8 +81,8 @@ bool reaches_percent(std::uint64_t part, std::uint64_t whole, int percent) {
 // Where a node was never ready, the story refers to its last output without having it.
 std::string last_output_of(const RunRecord& record, const std::string& story) {
   std::string text;
-  if (record.last_lines) {
-    for (const std::string& line : record.last_lines->lines)
+  if (record.environment_error && record.environment_error->last_lines) {
+    for (const std::string& line : record.environment_error->last_lines->lines)
       text += "  " + visible_line(line) + "\n";
   }
   return story.find(text) == story.npos ? "\nIts last output:\n" + text : "";
@@ -205,7 +205,7 @@ class OneItem {
     }
     look.logged = std::move(logged);
     if (is_slow(seed) && item_.guarantee == Guarantee::recovers && !look.failure.empty() &&
-        !look.ends.any && trial.run.record.interrupted.empty()) {
+        !look.ends.any && !trial.run.record.interrupted) {
       unmet_wait = std::exchange(look.failure, "") + ", with more latency than the handout states";
     }
     look.is_unknown = look.is_unknown || (look.failure.empty() && !unmet_wait.empty());
@@ -290,12 +290,13 @@ class OneItem {
     const JudgedRun again = run(first.seed);
     const SeedResult second = seed_result_of(again, item_);
     if (second.failure == too_slow && !grading_.is_cpu_limit_stated && !second.ends.any &&
-        again.record.interrupted.starts_with(cpu_limit_reached)) {
+        again.record.interrupted.why.starts_with(cpu_limit_reached)) {
       grade_.status = ItemStatus::ungraded;
       grade_.reason =
           "not graded, so it has no points yet: a run needed too much CPU time, and the course "
           "staff will decide";
-      grade_.for_staff.push_back(fmt::format("seed {}: {}", first.seed, again.record.interrupted));
+      grade_.for_staff.push_back(
+          fmt::format("seed {}: {}", first.seed, again.record.interrupted.why));
       repeat_with(first.seed);
     } else if (!second.failure.empty()) {
       lose_by(again, second);

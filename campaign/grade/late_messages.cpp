@@ -88,7 +88,7 @@ std::vector<std::string> late_messages(const MessageLog& log) {
 
 std::vector<std::string> late_messages(const Runner& runner, const JudgedRun& run) {
   const std::optional<ReadySimulation>& simulation = runner.experiment().simulation;
-  if (!simulation || !run.record.interrupted.empty()) return {};
+  if (!simulation || run.record.interrupted) return {};
   const std::optional<Time> until = messages_wanted_until(report_of(run));
   const auto log = until ? messages_again(*simulation, run.record, *until) : std::nullopt;
   return log ? late_messages(*log) : std::vector<std::string>();

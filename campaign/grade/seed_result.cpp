@@ -48,8 +48,8 @@ std::string failure_for(const JudgedRun& run, const LabItem& item, const Unexpec
     if (is_unsafe) return first_anomaly(run);
   }
   if (ends.causes.contains(EndCause::endless_forks)) return forks_endlessly;
-  if (record.stopped_by == StopCause::flood) return floods;
-  if (!record.interrupted.empty() || ends.causes.contains(EndCause::too_slow)) return too_slow;
+  if (record.interrupted.cause == StopCause::flood) return floods;
+  if (record.interrupted || ends.causes.contains(EndCause::too_slow)) return too_slow;
   const bool asks_for_life = item.crashes_fail || item.guarantee == Guarantee::works ||
                              item.guarantee == Guarantee::recovers;
   if (!record.ready || (asks_for_life && ends.any)) return node_ended;
@@ -98,8 +98,7 @@ SeedResult seed_result_of(const JudgedRun& run, const LabItem& item) {
   look.ends = unexpected_exits_of(run.record);
   if (!look.ends.refusal.empty()) return look;
   look.failure = failure_for(run, item, look.ends);
-  look.may_be_host_load = !run.record.interrupted.empty() ||
-                          look.ends.causes.contains(EndCause::too_slow) ||
+  look.may_be_host_load = run.record.interrupted || look.ends.causes.contains(EndCause::too_slow) ||
                           look.ends.causes.contains(EndCause::killed);
   look.is_unknown = look.failure.empty() && validity_without_crashes(run) == Validity::unknown;
   for (const Operation& operation : run.history.operations()) {
@@ -125,8 +124,8 @@ std::string explain_item_failure(const JudgedRun& run, std::string& headline) {
   }
   const Report report{&run.record, run.history.operations(), told, worst_seen, 0};
   const bool is_flood =
-      run.record.stopped_by == StopCause::flood && worst_seen != Validity::invalid;
-  headline = is_flood ? run.record.interrupted : lead(report);
+      run.record.interrupted.cause == StopCause::flood && worst_seen != Validity::invalid;
+  headline = is_flood ? run.record.interrupted.why : lead(report);
   return story(report);
 }
 
@@ -146,7 +145,7 @@ std::uint64_t max_disk_usage_in(const std::filesystem::path& run, const RunRecor
 
 UnexpectedExits unexpected_exits_of(const RunRecord& record) {
   UnexpectedExits ends;
-  add_end(record.environment_error, ends);
+  if (record.environment_error) add_end(record.environment_error->message, ends);
   for (const NodeRecord& node : record.nodes) {
     ends.causes.insert(node.end_causes.begin(), node.end_causes.end());
     for (const std::string& death : node.deaths) add_end(death, ends);

@@ -43,8 +43,8 @@ class AllMemory {
 // Nodes that end or stay silent before the first request are the work's doing. All else that ends a
 // run early is the computer's.
 bool is_cut_short_by_computer(const RunRecord& record) {
-  if (!record.interrupted.empty()) return true;
-  return !record.environment_error.empty() && record.unready.empty();
+  if (record.interrupted) return true;
+  return record.environment_error && record.environment_error->unready.empty();
 }
 
 // A node may have put anything in the place of its trace.
@@ -61,10 +61,11 @@ void replay_traces(const Trial& trial) {
 
 // A stored record does not have them. As with the trace, only a regular file is read.
 void add_last_lines(const fs::path& folder, RunRecord& record) {
-  if (record.unready.empty()) return;
-  const std::string file = fmt::format("nodes/{}/log.txt", record.unready);
+  std::optional<RunError>& error = record.environment_error;
+  if (!error || error->unready.empty()) return;
+  const std::string file = fmt::format("nodes/{}/log.txt", error->unready);
   if (!fs::is_regular_file(fs::symlink_status(folder / file))) return;
-  record.last_lines = LastLines{record.unready, file, last_lines(folder / file, lines_of_output)};
+  error->last_lines = LastLines{error->unready, file, last_lines(folder / file, lines_of_output)};
 }
 
 // Makes each run of an item by a `faultrig run` of its own, one at a time. The folder of a run
@@ -95,7 +96,7 @@ class ThreadedRunner final : public Runner {
     RunRecord& record = trial.run.record;
     const bool was_stopped = fs::exists(trial.folder / "console.txt");
     if (was_stopped || is_cut_short_by_computer(record)) {
-      throw refused(record.environment_error + record.interrupted);
+      throw refused(why_cut_short(record));
     }
     if (request.on_trace) replay_traces(trial);
     add_last_lines(trial.folder, record);

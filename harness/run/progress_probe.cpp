@@ -55,8 +55,7 @@ void ProgressProbe::see(const Event& event) {
 }
 
 void ProgressProbe::conclude(const CalmBefore& calm, RunRecord& run) const {
-  const bool has_failed =
-      !record_.reached && run.interrupted.empty() && run.environment_error.empty();
+  const bool has_failed = !record_.reached && !was_cut_short(run);
   if (has_failed && is_script_ && !was_let_down_) {
     run.warnings.emplace_back(
         "progress was not measured: the script sent no more requests that the healed majority "

@@ -153,7 +153,7 @@ class RunInProgress {
     record_.without_clients = parts_.liars;
     watch_.look_at_everything();
     record_.main_ended = now();
-    if (waited_for_.empty() || !record_.environment_error.empty()) return;
+    if (waited_for_.empty() || record_.environment_error) return;
     const bool waited_for_setup =
         parts_.setup != nullptr && !parts_.setup->has_passed() && injector_.records().empty();
     if (waited_for_setup) return;
@@ -791,7 +791,7 @@ class RunInProgress {
     if (record_.ready) watch_.look_at_trace();
     record_.ended = now();
     if (parts_.supervisor != nullptr) parts_.supervisor->note_in(record_);
-    if (parts_.setup != nullptr && record_.main_ended && record_.interrupted.empty()) {
+    if (parts_.setup != nullptr && record_.main_ended && !record_.interrupted) {
       parts_.setup->conclude(record_);
       if (parts_.setup->error()) watch_.note(*parts_.setup->error());
     }

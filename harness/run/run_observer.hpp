@@ -62,7 +62,8 @@ class RunObserver {
   virtual std::optional<AwaitedNode> unready_node() { return std::nullopt; }
   // Returns the nodes that this observer has found to be stuck. The run takes their stack traces.
   virtual std::vector<NodeName> stuck_nodes() const { return {}; }
-  // Adds the observer's results to the record, after the nodes have stopped.
+  // Adds the observer's results to the record, after the nodes have stopped. It must keep what
+  // other observers have added, and must not require that any of them was called first.
   virtual void note_in(RunRecord&) {}
 };
 

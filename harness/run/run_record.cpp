@@ -236,19 +236,21 @@ static void list_fields(StoredFields& fields, RunRecord& record) {
   if (fields.is_reading() || record.has_empty_data) fields("has_empty_data", record.has_empty_data);
   fields.unless_empty("discarded_file", record.discarded_file);
   fields.unless_empty("shared_file", record.shared_file);
-  fields("interrupted", record.interrupted);
+  fields("interrupted", record.interrupted.why);
   fields("saw_enough", record.saw_enough);
-  fields("environment_error", record.environment_error);
-  fields("unready", record.unready);
+  RunError error = record.environment_error.value_or(RunError());  // none is stored as ""
+  fields("environment_error", error.message);
+  fields("unready", error.unready);
+  if (fields.is_reading() && !error.message.empty()) record.environment_error = std::move(error);
   fields.unless_empty("error_lines", record.error_lines);
   fields.unless_empty("symptom", record.symptom);
   fields.unless_empty("cpu", record.cpu);
   fields.unless_empty("slowed_down", record.slowed_down);
   fields.unless_empty("varied_options", record.varied_options);
   fields.unless_empty("unasked_services", record.unasked_services);
-  fields.write_only("stopped_by", name_of(record.stopped_by));
+  fields.write_only("stopped_by", name_of(record.interrupted.cause));
   if (!fields.is_reading()) return;
-  record.stopped_by = stop_cause_in(fields.stored());
+  record.interrupted.cause = stop_cause_in(fields.stored());
   // `faultrig branch` adds these sentences to the file later, and to its hints as well.
   fields("told_later", record.decided_by);
   for (const std::string& sentence : record.decided_by) std::erase(record.hints, sentence);

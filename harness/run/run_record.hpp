@@ -170,6 +170,13 @@ struct CpuUse {
   Duration mean_wait{};  // the mean wait for a processor each time a thread became runnable
 };
 
+// A failure of the host or of the setup that ended a run.
+struct RunError {
+  std::string message;
+  NodeName unready = {};                     // the node that did not become ready, if any
+  std::optional<LastLines> last_lines = {};  // the end of that node's log; it is not stored
+};
+
 struct RunRecord {
   RunPlan plan;
   std::string target_summary;
@@ -225,12 +232,9 @@ struct RunRecord {
   // Sentences about the moment and the faults that caused the failure; added by `faultrig branch`.
   std::vector<std::string> decided_by;
   std::vector<std::string> warnings;
-  std::string interrupted;  // why the run was interrupted; empty if it was not
-  StopCause stopped_by = StopCause::other;
-  std::string saw_enough;         // why an observer ended the main phase early; empty if none did
-  std::string environment_error;  // the message of the error that ended the run; empty if none did
-  NodeName unready;               // the node that did not become ready, if that was the error
-  std::optional<LastLines> last_lines;  // the end of that node's log, if it has one
+  Stop interrupted;        // what ended the run before its final reads; false if nothing did
+  std::string saw_enough;  // why an observer ended the main phase early; empty if none did
+  std::optional<RunError> environment_error;  // the first one; later ones are among the warnings
   std::optional<RunCosts> costs;
   std::optional<CpuUse> cpu;
   std::optional<Time> slowed_down;  // when fast clocks went back to normal speed
@@ -238,6 +242,15 @@ struct RunRecord {
   std::set<NodeName> without_clients = {};  // nodes that clients were told never to ask
   Duration harness_delay{};  // for how long requests were overdue in the main phase; see SendDelay
 };
+
+// Returns whether an interruption or an error ended the run early.
+inline bool was_cut_short(const RunRecord& record) {
+  return record.interrupted || record.environment_error;
+}
+// Returns the message of that error, or else the reason for that interruption, or else "".
+inline const std::string& why_cut_short(const RunRecord& record) {
+  return record.environment_error ? record.environment_error->message : record.interrupted.why;
+}
 
 // Returns the offsets in nanoseconds, as in {"n1":3600000000000,"n2":0}.
 Value offsets_value(const ClockReading& reading);

@@ -44,18 +44,18 @@ void RunWatch::begin_phase(RunPhase phase, Time ends) {
 }
 
 [[gnu::noinline]] void RunWatch::note(const EnvironmentError& error) {
-  if (record_.environment_error.empty()) {
-    record_.environment_error = error.what();
+  if (!record_.environment_error) {
+    record_.environment_error = RunError{error.what()};
     const auto* unready = dynamic_cast<const UnreadyTarget*>(&error);
     if (unready != nullptr) {
-      record_.unready = unready->node;
-      record_.last_lines = unready->last_lines;
+      record_.environment_error->unready = unready->node;
+      record_.environment_error->last_lines = unready->last_lines;
       for (NodeRecord& node : record_.nodes) {
         if (node.name == unready->node) note_end(node, unready->cause);
       }
     }
     if (!stop_) stop_ = Stop(error.what());
-  } else if (record_.environment_error != error.what()) {
+  } else if (record_.environment_error->message != error.what()) {
     record_.warnings.emplace_back(error.what());
   }
 }
@@ -79,8 +79,7 @@ void RunWatch::begin_phase(RunPhase phase, Time ends) {
   if (history != nullptr && history->failure()) note(*history->failure());
   if (stop_) return stop_;
   if (Stop stop = parts_.observers.on_tick()) {
-    record_.interrupted = stop.why;
-    record_.stopped_by = stop.cause;
+    record_.interrupted = stop;
     stop_ = stop;
     return stop;
   }

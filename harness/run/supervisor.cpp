@@ -571,7 +571,7 @@ void Supervisor::note_in(RunRecord& record) {
         fmt::format("{} logged so fast that {} MiB were not searched for tracebacks", node.name,
                     (node.log_file->skipped_bytes() >> 20) + 1));
   }
-  if (error_ && record.environment_error.empty()) record.environment_error = error_->what();
+  if (error_ && !record.environment_error) record.environment_error = RunError{error_->what()};
   record.crashes = crashes_;
   record.tracebacks = tracebacks_;
   record.error_lines = error_lines_;

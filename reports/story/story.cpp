@@ -233,7 +233,7 @@ void explain_stall(const RunRecord& record, Chapter& chapter) {
 void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const Report& report,
                       Chapter& chapter) {
   add_reasons_as_steps(verdict.reasons.empty() ? evidence.gaps : verdict.reasons, chapter);
-  if (report.record == nullptr || !report.record->environment_error.empty()) return;
+  if (report.record == nullptr || report.record->environment_error) return;
   const bool lacks_faults = verdict.why.cause == UnknownCause::fault_missed ||
                             verdict.why.cause == UnknownCause::fault_without_effect;
   if (verdict.checker == checks::faults && !lacks_faults) return;
@@ -392,8 +392,7 @@ std::string first_line(const std::string& text) {
 std::string root_cause_of_unknown(const Report& report) {
   if (report.record != nullptr) {
     const RunRecord& record = *report.record;
-    const std::string end = first_line(record.environment_error.empty() ? record.interrupted
-                                                                        : record.environment_error);
+    const std::string end = first_line(why_cut_short(record));
     if (!end.empty()) return capital(end);
   }
   return describe_total_failure(report.operations);

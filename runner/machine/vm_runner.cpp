@@ -161,8 +161,11 @@ class VmRunner final : public Runner {
     record.plan = plan_for(request);
     record.folder = folder.path().string();
     record.repeat_with = repeat_command(request, record.folder);
-    (trial.was_cancelled ? record.interrupted : record.environment_error) = outcome.end.why;
-    record.stopped_by = cancellation.reason().cause;
+    if (trial.was_cancelled) {
+      record.interrupted = Stop(outcome.end.why, cancellation.reason().cause);
+    } else {
+      record.environment_error = RunError{outcome.end.why};
+    }
     trial.run = judge_run(std::move(record), {}, experiment_.workload());
     trial.result = result_of(trial.run);
     trial.result.exit_code = report_run(trial.run, folder, output_);

@@ -23,8 +23,8 @@ TEST(EndlessRun, IsUnknownWithItsCauseAndAccusesNobody) {
   for (const Verdict& verdict : run.judgement.verdicts) {
     EXPECT_NE(verdict.validity, Validity::invalid) << verdict.checker;
   }
-  EXPECT_NE(run.record.interrupted.find("is not making progress"), std::string::npos)
-      << run.record.interrupted;
+  EXPECT_NE(run.record.interrupted.why.find("is not making progress"), std::string::npos)
+      << run.record.interrupted.why;
   const JudgedRun again = simulate(endless_plan(), raft_kv_manifest());
   EXPECT_EQ(again.record.simulation->digest, run.record.simulation->digest);
 }

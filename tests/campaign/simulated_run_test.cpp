@@ -126,7 +126,7 @@ TEST(SimulatedRun, an_interrupted_run_is_unknown) {
   extras.should_stop = [&] { return ++asked > 200 ? "interrupted" : ""; };
   const JudgedRun run = simulate(simulated_plan("progress_ms = 6000"), raft_kv_manifest(), extras);
   EXPECT_EQ(run.judgement.validity, Validity::unknown);
-  EXPECT_EQ(run.record.interrupted, "interrupted");
+  EXPECT_EQ(run.record.interrupted.why, "interrupted");
   EXPECT_TRUE(run.record.healed);
   EXPECT_TRUE(finding_names(run).empty());
 }

@@ -191,8 +191,8 @@ TEST(RunRecord, IsReadBackAsItWasStored) {
   record.ended = Time(77);
   record.convergence =
       ConvergenceRecord{Time(5), std::chrono::milliseconds(3), {}, "n1 lags", "n1"};
-  record.stopped_by = StopCause::flood;
-  record.unready = "n1";
+  record.interrupted.cause = StopCause::flood;
+  record.environment_error = RunError{"n1 did not start", "n1"};
   record.rules = RulesRecord{{"a", "b"}, {"no time", "no event"}, {"no event"}};
   record.clocks.push_back({Time(9), {{"n1", std::chrono::nanoseconds(-4)}}});
   record.broken_invariants.push_back(
@@ -202,10 +202,12 @@ TEST(RunRecord, IsReadBackAsItWasStored) {
   note_end(record.nodes.back(), EndCause::too_slow);
   const Value stored = to_value(record);
   const Value again = to_value(run_record_from(stored));
-  for (const char* name : {"repeat_with", "ended", "convergence", "clocks", "broken_invariants",
-                           "simulation", "nodes", "progress", "stopped_by", "unready", "rules"}) {
+  for (const char* name :
+       {"repeat_with", "ended", "convergence", "clocks", "broken_invariants", "simulation", "nodes",
+        "progress", "stopped_by", "unready", "rules", "environment_error"}) {
     EXPECT_EQ(*again.find(name), *stored.find(name)) << name;
   }
+  EXPECT_FALSE(run_record_from(to_value(RunRecord())).environment_error);
   EXPECT_TRUE(run_record_from(Value()).nodes.empty());
   EXPECT_TRUE(run_record_from(Value::map({{"nodes", 7}, {"ended", "x"}})).nodes.empty());
 }
@@ -222,13 +224,13 @@ TEST(RunRecord, WordsDecideOnlyWhereNoFactWasStored) {
   record.interrupted = "interrupted by SIGINT";
   record.broken_invariants.push_back({"stale-read", "n2 answers 4 to c7", {}, Time(6), "n2", 12});
   const RunRecord today = run_record_from(to_value(record));
-  EXPECT_EQ(today.stopped_by, StopCause::other);
+  EXPECT_EQ(today.interrupted.cause, StopCause::other);
   EXPECT_FALSE(today.broken_invariants.at(0).is_about_answer);
   const Value broken = Value::list(
       {Value::map({{"what", "n2 answers 4 to c7"}}), Value::map({{"what", "n2 commits c"}})});
   const RunRecord old = run_record_from(
-      Value::map({{"interrupted", record.interrupted}, {"broken_invariants", broken}}));
-  EXPECT_EQ(old.stopped_by, StopCause::signal);
+      Value::map({{"interrupted", record.interrupted.why}, {"broken_invariants", broken}}));
+  EXPECT_EQ(old.interrupted.cause, StopCause::signal);
   EXPECT_TRUE(old.broken_invariants.at(0).is_about_answer);
   EXPECT_FALSE(old.broken_invariants.at(1).is_about_answer);
 }

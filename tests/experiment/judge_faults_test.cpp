@@ -123,7 +123,8 @@ TEST(JudgeFaults, the_cause_of_the_first_reason_is_a_value) {
   using enum UnknownCause;
   EXPECT_EQ(why([](RunRecord& r) { r.ready.reset(); }), WhyUnknown{never_ready});
   EXPECT_EQ(why([](RunRecord& r) { r.main_ended.reset(); }), WhyUnknown{cut_short});
-  EXPECT_EQ(why([](RunRecord& r) { r.environment_error = "disk full"; }), WhyUnknown{refused});
+  EXPECT_EQ(why([](RunRecord& r) { r.environment_error = RunError{"disk full"}; }),
+            WhyUnknown{refused});
   EXPECT_EQ(why([](RunRecord& r) { r.connected.reset(); }), WhyUnknown{disconnected});
   EXPECT_EQ(why([](RunRecord& r) { r.recovered.reset(); }), WhyUnknown{no_recovery});
   EXPECT_EQ(why([](RunRecord& r) { r.nodes[1].down_at_end = "exit 1"; }),
@@ -143,7 +144,7 @@ TEST(JudgeFaults, every_way_of_not_finishing_is_unknown) {
   EXPECT_EQ(gap([](RunRecord& r) { r.ready.reset(); }), "the target never became ready");
   EXPECT_TEXT(gap([](RunRecord& r) { r.main_ended.reset(); }));
   EXPECT_EQ(gap([](RunRecord& r) { r.interrupted = "SIGINT"; }), "the run was cut short: SIGINT");
-  EXPECT_EQ(gap([](RunRecord& r) { r.environment_error = "disk full"; }),
+  EXPECT_EQ(gap([](RunRecord& r) { r.environment_error = RunError{"disk full"}; }),
             "environment error: disk full");
   EXPECT_EQ(gap([](RunRecord& r) { r.recovered.reset(); }),
             "no operation succeeded after healing, within 20.000 s");
@@ -165,7 +166,7 @@ TEST(JudgeFaults, what_was_not_measured_is_not_claimed) {
     return judge_faults(record).reasons;
   };
   EXPECT_TEXT(gaps([](RunRecord& r) { r.interrupted = "interrupted by SIGINT"; }));
-  EXPECT_TEXT(gaps([](RunRecord& r) { r.environment_error = "disk full"; }), 2);
+  EXPECT_TEXT(gaps([](RunRecord& r) { r.environment_error = RunError{"disk full"}; }), 2);
   EXPECT_TEXT(gaps([](RunRecord& r) {
                 for (NodeRecord& node : r.nodes) node.down_at_end = "exit 1";
               }).front(),

@@ -194,7 +194,7 @@ TEST(Lead, IsWhatEndedTheRunEarly) {
   run.record.recovered.reset();
   EXPECT_EQ(recovery_words(run.record),
             "healed at 10.450 s; not measured further: the run was interrupted");
-  run.record.environment_error =
+  run.record.environment_error.emplace().message =
       "cannot get the target ready: node n1 exited unexpectedly (exit 1); the last lines of "
       "nodes/n1/log.txt:\n"
       "  no such file";

@@ -61,7 +61,7 @@ class EndlessPrograms : public testing::Test {
                                    "plan.toml");
     const JudgedRun run = simulate(plan, read_manifest_file(folder_ / (name + ".toml")));
     EXPECT_EQ(run.judgement.validity, Validity::unknown);
-    std::string ends = run.record.environment_error + "\n";
+    std::string ends = run.record.environment_error.value_or(RunError()).message + "\n";
     for (const NodeRecord& node : run.record.nodes) {
       for (const std::string& death : node.deaths) ends += node.name + ": " + death + "\n";
       ends += node.name + " at the end: " + node.down_at_end + "\n";

@@ -206,7 +206,8 @@ TEST(Progress, where_the_core_cannot_be_healed_the_run_ends_and_its_record_stays
   };
   const RunRecord record = experiment.run();
   EXPECT_FALSE(record.progress);
-  EXPECT_NE(record.environment_error.find("cannot start node n1"), std::string::npos);
+  EXPECT_NE(record.environment_error.value().message.find("cannot start node n1"),
+            std::string::npos);
   EXPECT_TRUE(record.healed);
 }
 
@@ -218,7 +219,7 @@ TEST(Progress, an_interrupted_phase_has_not_failed) {
     return !phases.empty() && phases.back() == "progress" ? "interrupted" : "";
   };
   const RunRecord record = experiment.run();
-  EXPECT_EQ(record.interrupted, "interrupted");
+  EXPECT_EQ(record.interrupted.why, "interrupted");
   ASSERT_TRUE(record.progress);
   EXPECT_FALSE(record.progress->reached);
   EXPECT_TRUE(record.healed);

@@ -26,8 +26,8 @@ TEST(Run, goes_from_set_up_to_tear_down) {
   EXPECT_LE(*record.connected, *record.recovered);
   EXPECT_LE(*record.recovered, *record.ended);
   EXPECT_TRUE(record.connectivity.whole());
-  EXPECT_TRUE(record.interrupted.empty());
-  EXPECT_TRUE(record.environment_error.empty());
+  EXPECT_FALSE(record.interrupted);
+  EXPECT_FALSE(record.environment_error);
   EXPECT_TRUE(record.warnings.empty());
   EXPECT_EQ(record.folder, experiment.folder->path().string());
   EXPECT_EQ(record.started_at.size(), 20u);
@@ -120,13 +120,14 @@ TEST(Run, a_node_that_never_gets_ready_is_named_with_its_log) {
   EXPECT_FALSE(record.ready);
   EXPECT_FALSE(record.main_ended);
   EXPECT_EQ(
-      record.environment_error,
+      record.environment_error.value().message,
       "the cluster did not become ready: node n2 accepted no connections within 2000 ms (c1 -> "
       "n2: connection refused)");
-  ASSERT_TRUE(record.last_lines);
-  EXPECT_EQ(record.last_lines->node, "n2");
-  EXPECT_EQ(record.last_lines->file, "nodes/n2/log.txt");
-  EXPECT_EQ(record.last_lines->lines, (std::vector<std::string>{"starting", "waiting for a disk"}));
+  ASSERT_TRUE(record.environment_error.value().last_lines);
+  EXPECT_EQ(record.environment_error.value().last_lines->node, "n2");
+  EXPECT_EQ(record.environment_error.value().last_lines->file, "nodes/n2/log.txt");
+  EXPECT_EQ(record.environment_error.value().last_lines->lines,
+            (std::vector<std::string>{"starting", "waiting for a disk"}));
   EXPECT_EQ(record.nodes[1].log_tail, (std::vector<std::string>{"starting", "waiting for a disk"}));
   EXPECT_TRUE(experiment.called("kill n1"));
   EXPECT_TRUE(record.ended);
@@ -145,12 +146,12 @@ TEST(Run, a_node_that_does_not_say_it_is_ready_is_named_with_its_log) {
   NeverReady never_ready;
   experiment.extra_observers = {&never_ready};
   const RunRecord record = experiment.run();
-  EXPECT_EQ(record.environment_error,
+  EXPECT_EQ(record.environment_error.value().message,
             "the cluster did not become ready: n3 did not log \"ready\" within 2000 ms; the "
             "program refuses to run as root; "
             "set node.user = 1000 in the manifest");
-  ASSERT_TRUE(record.last_lines);
-  EXPECT_EQ(record.last_lines->node, "n3");
+  ASSERT_TRUE(record.environment_error.value().last_lines);
+  EXPECT_EQ(record.environment_error.value().last_lines->node, "n3");
 }
 
 TEST(Run, a_node_that_exits_early_is_named_with_how_it_ended) {
@@ -159,7 +160,7 @@ TEST(Run, a_node_that_exits_early_is_named_with_how_it_ended) {
     experiment.cluster.states["n3"] = {NodeState::exited, "signal 11 (SIGSEGV)"};
   };
   const RunRecord record = experiment.run();
-  EXPECT_EQ(record.environment_error,
+  EXPECT_EQ(record.environment_error.value().message,
             "the cluster did not become ready: node n3 exited unexpectedly (signal 11 (SIGSEGV)); "
             "its log "
             "nodes/n3/log.txt is empty");
@@ -170,7 +171,7 @@ TEST(Run, a_machine_that_refuses_to_start_a_node_is_noted) {
   FakeExperiment experiment;
   experiment.cluster.refusals.insert({"start n2", {"cannot start", "node n2", 0}});
   const RunRecord record = experiment.run();
-  EXPECT_EQ(record.environment_error, "cannot start node n2");
+  EXPECT_EQ(record.environment_error.value().message, "cannot start node n2");
   EXPECT_TRUE(experiment.called("heal"));
   EXPECT_TRUE(experiment.called("kill n1"));
 }

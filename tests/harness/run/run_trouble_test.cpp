@@ -30,7 +30,7 @@ TEST(Run, a_death_that_no_fault_caused_is_recorded) {
   EXPECT_EQ(record.warnings[0], "node n2 is not running after the faults were healed: exit 1");
   EXPECT_EQ(record.nodes[0].down_at_end, "");
   EXPECT_EQ(record.nodes[1].down_at_end, "exit 1");
-  EXPECT_TRUE(record.environment_error.empty());
+  EXPECT_FALSE(record.environment_error);
 }
 
 TEST(Run, where_no_node_runs_after_healing_nothing_is_waited_for) {
@@ -106,9 +106,9 @@ TEST(Run, an_interruption_heals_and_keeps_the_history) {
                 StopCause::signal);
   };
   const RunRecord record = experiment.run();
-  EXPECT_EQ(record.interrupted, "interrupted by SIGINT");
-  EXPECT_EQ(record.stopped_by, StopCause::signal);
-  EXPECT_TRUE(record.environment_error.empty());
+  EXPECT_EQ(record.interrupted.why, "interrupted by SIGINT");
+  EXPECT_EQ(record.interrupted.cause, StopCause::signal);
+  EXPECT_FALSE(record.environment_error);
   ASSERT_TRUE(record.main_ended && record.healed && record.ended);
   EXPECT_LT(*record.ended, milliseconds(600));
   EXPECT_FALSE(record.recovered);
@@ -128,7 +128,7 @@ TEST(Run, an_interruption_while_starting_ends_it_at_once) {
   experiment.cluster.reachable_at["n1"] = milliseconds(1'000'000);
   experiment.callbacks.should_stop = [] { return "enough"; };
   const RunRecord record = experiment.run();
-  EXPECT_EQ(record.interrupted, "enough");
+  EXPECT_EQ(record.interrupted.why, "enough");
   EXPECT_FALSE(record.ready);
   EXPECT_TRUE(experiment.called("kill n1"));
 }
@@ -143,8 +143,9 @@ TEST(Run, a_refusal_in_the_middle_ends_the_run_but_not_the_record) {
     return answer(invocation, body);
   };
   const RunRecord record = experiment.run();
-  EXPECT_EQ(record.environment_error, "cannot read the trace of n1: Input/output error");
-  EXPECT_TRUE(record.interrupted.empty());
+  EXPECT_EQ(record.environment_error.value().message,
+            "cannot read the trace of n1: Input/output error");
+  EXPECT_FALSE(record.interrupted);
   EXPECT_TRUE(experiment.called("heal"));
   EXPECT_LT(*record.ended, milliseconds(500));
   EXPECT_GT(experiment.history().operations().size(), 50u);
@@ -156,7 +157,8 @@ TEST(Run, an_exception_of_the_driver_is_noted_and_what_was_in_flight_is_cut_off)
   experiment.main = clients_and_nemesis(
       experiment.main, sequence({sleep(milliseconds(200)), operation("start-kill", "n2")}));
   const RunRecord record = experiment.run();
-  EXPECT_EQ(record.environment_error, "cannot kill node n2: Operation not permitted");
+  EXPECT_EQ(record.environment_error.value().message,
+            "cannot kill node n2: Operation not permitted");
   EXPECT_TRUE(record.healed);
   const History history = experiment.history();
   for (const Operation& operation : history.operations()) {
@@ -168,7 +170,7 @@ TEST(Run, a_healing_that_fails_is_noted_and_the_rest_is_still_done) {
   FakeExperiment experiment;
   experiment.cluster.refusals.insert({"heal", {"cannot clear", "link n1 -> n2", EIO}});
   const RunRecord record = experiment.run();
-  EXPECT_TRUE(holds(record.environment_error, "cannot clear link n1 -> n2"));
+  EXPECT_TRUE(holds(record.environment_error.value().message, "cannot clear link n1 -> n2"));
   EXPECT_FALSE(record.healed);
   EXPECT_TRUE(experiment.called("injector heal"));
   EXPECT_TRUE(experiment.called("kill n3"));
@@ -179,9 +181,11 @@ TEST(Run, a_full_disk_ends_the_run_after_healing) {
   FakeExperiment experiment;
   std::filesystem::create_symlink("/dev/full", experiment.folder->file("history.jsonl"));
   const RunRecord record = experiment.run();
-  EXPECT_TRUE(holds(record.environment_error, "history.jsonl: No space left on device"))
-      << record.environment_error;
-  EXPECT_TRUE(holds(record.environment_error, "free some space")) << record.environment_error;
+  EXPECT_TRUE(
+      holds(record.environment_error.value().message, "history.jsonl: No space left on device"))
+      << record.environment_error.value().message;
+  EXPECT_TRUE(holds(record.environment_error.value().message, "free some space"))
+      << record.environment_error.value().message;
   EXPECT_TRUE(record.healed);
   EXPECT_LT(*record.ended, milliseconds(200));
 }
