@@ -219,8 +219,8 @@ using FormedValue =
 std::string substitute(std::string_view text, const std::map<std::string, std::string>& values,
                        const FormedValue& formed = nullptr);
 
-// Returns the request with `fill_in` applied to its top-level string fields. Nested strings are
-// unchanged.
+// Returns the request with `fill_in` applied to its strings. A nested string stays as it is if it
+// has braces that are not those of a placeholder.
 Value filled_in(const Value& request,
                 const std::function<std::string(const std::string&)>& fill_in);
 

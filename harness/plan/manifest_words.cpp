@@ -119,12 +119,38 @@ std::vector<std::string> read_command(const Options& options, const char* name,
   return command;
 }
 
+namespace {
+
+// Nested strings are not validated with the manifest, so they may have braces of their own.
+Value filled_in_nested(const Value& value,
+                       const std::function<std::string(const std::string&)>& fill_in) {
+  if (value.is_list()) {
+    Value::List items = value.as_list();
+    for (Value& item : items) item = filled_in_nested(item, fill_in);
+    return Value(std::move(items));
+  }
+  if (value.is_map()) {
+    Value::Map fields = value.as_map();
+    for (auto& field : fields) field.second = filled_in_nested(field.second, fill_in);
+    return Value(std::move(fields));
+  }
+  if (!value.is_string() || value.as_string().find("{{") != std::string::npos) return value;
+  try {
+    return Value(fill_in(value.as_string()));
+  } catch (const UsageError&) {
+    return value;
+  }
+}
+
+}  // namespace
+
 Value filled_in(const Value& request,
                 const std::function<std::string(const std::string&)>& fill_in) {
   if (!request.is_map()) return request;
   Value::Map fields;
   for (const auto& [name, value] : request.as_map()) {
-    fields.emplace_back(name, value.is_string() ? Value(fill_in(value.as_string())) : value);
+    fields.emplace_back(name, value.is_string() ? Value(fill_in(value.as_string()))
+                                                : filled_in_nested(value, fill_in));
   }
   return Value(std::move(fields));
 }

@@ -41,6 +41,18 @@ TEST(Membership, is_told_by_commands_or_requests) {
   EXPECT_EQ(filled.to_string(), R"({"force":true,"node":"n3","type":"remove"})");
 }
 
+TEST(Membership, fills_in_nested_placeholders_and_keeps_other_braces) {
+  const Membership requests =
+      with_membership(
+          "add = { type = 'add', voters = [{ name = '{node}' }, '{x}', '{{.Id}}', '{', 7] }\n"
+          "remove = { type = 'remove' }\n")
+          .membership;
+  const Value filled = filled_in(requests.add.request, [](const std::string& text) {
+    return substitute(text, {{"node", "n3"}});
+  });
+  EXPECT_EQ(filled.field_or_nil("voters").to_string(), R"([{"name":"n3"},"{x}","{{.Id}}","{",7])");
+}
+
 TEST(Membership, refuses_what_cannot_be_meant_with_its_line) {
   const auto expect = [](const std::string& lines, const std::string& words) {
     const std::string why = why_refused(lines);
