@@ -146,6 +146,10 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
       } else if (!checks::is_about_liveness(finding.check) && finding.check != checks::crashes) {
         reason += fmt::format(", which {} can hide in this run", updates);
       }
+      if (trial.request.is_stored && run.folder.parent_path().filename() == "controls") {
+        reason +=
+            fmt::format("; see controls/{} in this run's folder", run.folder.filename().string());
+      }
       return {reason, finding.check, std::move(run), doubt.empty()};
     }
     const std::string lead = fmt::format("{} may hide losses, and a control run {}", updates, kind);

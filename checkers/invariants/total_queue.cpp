@@ -282,9 +282,9 @@ class OneQueue {
                       enqueue.input.to_string())
                 : fmt::format(
                       "{} acknowledged values were not dequeued before the queue was found empty, "
-                      "{} among them, and only {} can have taken one",
+                      "{} among them, and only {} can have taken one, so {} or more were lost",
                       missing_.size(), enqueue.input.to_string(),
-                      count_of(takers_, "dequeue") + " of unknown outcome");
+                      count_of(takers_, "dequeue") + " of unknown outcome", lost);
         return Told(
             std::move(words),
             std::vector<Operation>{enqueue, shown(*empty_, numbers_.number_of(enqueue.input))});
