@@ -16,6 +16,7 @@
 #include "checkers/models/catalog.hpp"
 #include "cli/flag_definitions.hpp"
 #include "cli/resolve/merge.hpp"
+#include "cli/try_locks.hpp"
 #include "experiment/role_proposals.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/generators/basics.hpp"
@@ -125,6 +126,7 @@ class Tryout final : public RunObserver {
         live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
     is_http_ = client.text("protocol", "") == "http" && !client.has("command");
     if (!is_http_ || is_script_) return;
+    if (experiment.plan.workload == "lock" && experiment.plan.clients > 1) locks_.emplace();
     clients_->on_http = [this](bool is_request, std::string_view bytes) {
       if (wire_.empty() || is_request || wire_.back().is_request) wire_.push_back({is_request, ""});
       wire_.back().text += bytes;
@@ -226,6 +228,7 @@ class Tryout final : public RunObserver {
   void on_event(const Event& event) override {
     if (!began_) began_ = moved_ = event.time;
     if (event.type == EventType::invoke && event.f == "add") ++sent_elements_[event.value];
+    if (locks_ && !is_done_) locks_->on_event(event);
     if (is_done_ || event.type == EventType::invoke) return;
     const std::vector<TriedExchange> wire = std::exchange(wire_, {});
     const std::string word(error_prefix(event.error.value_or("")));
@@ -293,6 +296,10 @@ class Tryout final : public RunObserver {
     if (word == cut_off_word) return;
     if (is_mistake) problem_ = problem_with({}, event, is_http_);
     is_done_ = is_mistake || (setup_->has_passed() && (!is_counter_ || event.f == "read"));
+    if (is_done_ && !is_mistake && locks_) {
+      is_done_ = locks_->has_seen_enough();
+      if (is_done_) problem_ = locks_->problem();
+    }
     if (is_counter_ && event.type == EventType::ok && event.value.is_integer()) see_count(event);
     if (is_exactly_once_ && event.f == "read" && event.value.is_list()) see_rows(event.value);
     if (printed_outcomes_.emplace(event.f, word).second || is_done_) {
@@ -365,6 +372,7 @@ class Tryout final : public RunObserver {
   const bool is_script_, is_counter_;
   bool is_exactly_once_;
   std::map<Value, int> sent_elements_;  // how often
+  std::optional<LockHandovers> locks_;
   Value last_id_;
   std::vector<std::int64_t> sums_ = {0};  // of a counter, after each add
   const SetupCheck* setup_ = nullptr;     // valid while the run lasts; may be null

@@ -12,6 +12,7 @@
 
 #include "checkers/invariants/convergence.hpp"
 #include "experiment/suspicion.hpp"
+#include "harness/run/operation_errors.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -35,7 +36,7 @@ std::string describe_ignored_releases(std::span<const Operation> operations) {
       continue;
     }
     if (one.outcome == Outcome::fail) {
-      if (lock.holders.empty() && error_prefix(one.error.value_or("")) == "precondition-failed") {
+      if (lock.holders.empty() && is_lock_refusal(one.error.value_or(""))) {
         ++lock.refusals;
       }
       continue;

@@ -167,9 +167,7 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
   for (const Operation& operation : operations) {
     Lock& lock = locks[operation.key.value_or(Value())];
     const std::string error = operation.error.value_or("");
-    constexpr int status_locked = 423;
-    const bool is_declined =
-        error_prefix(error) == "precondition-failed" || http_status_in(error) == status_locked;
+    const bool is_declined = is_lock_refusal(error);
     if (operation.f == "acquire" && (operation.outcome == Outcome::ok || is_declined)) {
       lock.errors.clear();
       if (!is_declined) ++grants;

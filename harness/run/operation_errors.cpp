@@ -63,4 +63,9 @@ int http_status_in(std::string_view error) {
   return error.starts_with(prefix) ? whole<int>(error.substr(prefix.size(), 3)).value_or(0) : 0;
 }
 
+bool is_lock_refusal(std::string_view error) {
+  constexpr int status_locked = 423;
+  return error_prefix(error) == "precondition-failed" || http_status_in(error) == status_locked;
+}
+
 }  // namespace faultrig

@@ -31,5 +31,7 @@ bool is_unreadable_response(std::string_view error);
 std::string_view error_for_users(std::string_view error);
 // Returns the status in an error of the HTTP client, or 0 if it has none.
 int http_status_in(std::string_view error);
+// Returns whether this error of an acquire or a release means that another owner has the lock.
+bool is_lock_refusal(std::string_view error);
 
 }  // namespace faultrig

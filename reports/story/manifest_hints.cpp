@@ -184,6 +184,26 @@ bool has_only_one_token(std::span<const Operation> operations) {
   return std::ssize(tokens) >= min_reads && *tokens.begin() == *tokens.rbegin();
 }
 
+// Whether a lock was granted to a second owner, before any fault, while the first had not even
+// begun to release it. That happens all the time if the server does not get the owner.
+bool ignores_owners(const Report& report) {
+  constexpr int min_double_grants = 3;
+  const std::vector<FaultRecord>& faults = report.record->faults;
+  std::map<std::optional<Value>, const Operation*> grants;
+  int double_grants = 0;
+  for (const Operation& one : report.operations) {
+    if (!faults.empty() && one.invoke_time >= faults.front().started) break;
+    const Operation*& grant = grants[one.key];
+    if (one.f == "release" && grant != nullptr && grant->input == one.input) grant = nullptr;
+    if (one.f != "acquire" || one.outcome != Outcome::ok) continue;
+    if (grant != nullptr && grant->input != one.input && ended_at(*grant) < one.invoke_time) {
+      ++double_grants;
+    }
+    grant = &one;
+  }
+  return double_grants >= min_double_grants;
+}
+
 // Whether a third of all tokens had already been granted by another node.
 bool do_nodes_repeat_tokens(std::span<const Operation> operations) {
   std::map<std::pair<std::optional<Value>, Value>, std::string> first_nodes;
@@ -304,6 +324,11 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   if (report.record->plan.workload == "lock" && do_nodes_repeat_tokens(report.operations)) {
     return "Different nodes keep granting the same tokens. If they are separate lock servers, set "
            "`nodes = 1` or give them one database; otherwise check how they find each other.";
+  }
+  if (report.record->plan.workload == "lock" && verdict.checker == "linearizable" &&
+      ignores_owners(report)) {
+    return "No fault was needed. Either the lock does not keep its owners apart, or the requests "
+           "send the owner in a field that the server ignores.";
   }
   if (verdict.checker != "unique-ids") return "";
   std::set<Value> ids;

@@ -131,6 +131,7 @@ std::string dominant_failure(std::span<const Operation> operations) {
     const bool is_result = code == "precondition-failed" || code == "key-does-not-exist" ||
                            code == "key-already-exists";
     if (operation.outcome == Outcome::ok || !operation.error || is_result) return "";
+    if (operation.f == "acquire" && is_lock_refusal(*operation.error)) return "";
     std::string reason = operation.error->substr(0, max_error_length);
     std::erase_if(reason, [](char c) { return c >= '0' && c <= '9'; });
     return reason;

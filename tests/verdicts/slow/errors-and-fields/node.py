@@ -26,6 +26,9 @@ def route(method, path, body):
                 return 500, None
             is_granted = owners.setdefault(body["key"], body["owner"]) == body["owner"]
             return 200 if is_granted else 409, token
+        elif path == "/claim":
+            owners.setdefault(body["key"], body.get("owner"))
+            return 200, {"acquired": True, "token": next(numbers)}
         elif method == "PUT":
             return 200 if owners.setdefault(path, body) == body else 409, 1
         return 200, None

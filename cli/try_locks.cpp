@@ -1,0 +1,46 @@
+#include "cli/try_locks.hpp"
+
+#include <fmt/format.h>
+
+#include "harness/run/operation_errors.hpp"
+
+namespace faultrig {
+
+void LockHandovers::on_event(const Event& event) {
+  if (event.type == EventType::invoke) {
+    owner_ = event.value;
+    return;
+  }
+  ++requests_;
+  Lock& lock = locks_[event.key.value_or(Value())];
+  if (event.f == "release") {
+    if (event.type == EventType::ok) lock.holders.erase(owner_);
+    return;
+  }
+  const bool was_held_by_other = !lock.last_holder.is_nil() && lock.last_holder != owner_;
+  if (event.type == EventType::fail) {
+    const bool is_declined = is_lock_refusal(event.error.value_or(""));
+    if (is_declined && was_held_by_other && lock.holders.empty()) ++refusals_of_released_;
+    return;
+  }
+  lock.holders.insert(owner_);
+  if (event.type != EventType::ok) return;
+  has_changed_owner_ = has_changed_owner_ || was_held_by_other;
+  lock.last_holder = owner_;
+}
+
+bool LockHandovers::has_seen_enough() const {
+  constexpr int max_requests = 60;
+  return has_changed_owner_ || requests_ >= max_requests || !problem().empty();
+}
+
+std::string LockHandovers::problem() const {
+  constexpr int min_refusals = 10;
+  if (has_changed_owner_ || refusals_of_released_ < min_refusals) return "";
+  return fmt::format(
+      "No lock passed to another owner: {} acquires were declined after the holder had released "
+      "the lock. Check the method, the path and the fields of `client.release`.",
+      refusals_of_released_);
+}
+
+}  // namespace faultrig
