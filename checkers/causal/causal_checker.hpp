@@ -32,7 +32,8 @@ struct CausalRung {
   CausalLevel level;
   Verdict verdict;
 };
-// Checks every level, the strongest first. Each gets its own evidence; shared work is done once.
+// Checks the history against every causal consistency model and session guarantee, and returns a
+// verdict with its own evidence for each, the strongest first. Shared work is done once.
 std::vector<CausalRung> climb_causal_ladder(const History& history, const Value& initial,
                                             const CheckBudget& budget);
 // Checks only the given levels, and returns their verdicts in the same order.

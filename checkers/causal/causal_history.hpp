@@ -57,6 +57,7 @@ struct CausalHistory {
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(session_of.size()); }
   std::uint32_t sessions() const { return static_cast<std::uint32_t>(session_begin.size()) - 1; }
+  // Returns the number of distinct pairs of a key and a session that wrote it.
   std::uint32_t slots() const { return static_cast<std::uint32_t>(session_of_slot.size()); }
   bool is_write(std::uint32_t number) const { return source_of[number] == number; }
   // Returns whether this is a read with a known source: a write or the initial value.
@@ -81,6 +82,7 @@ CausalHistory causal_history(const History& history, const Value& initial);
 template <typename Thing>
 class SmallNumbers {
  public:
+  // Returns the dense number of a key or process, and assigns the next one if it is new.
   std::uint32_t number_of(const Thing& thing) {
     if (const auto small = small_integer(thing)) return number_of_small(*small);
     const auto [at, is_new] = others_.try_emplace(thing, count_);
@@ -93,6 +95,8 @@ class SmallNumbers {
   static constexpr std::int64_t max_small = 1 << 20;
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
 
+  // Returns the key or process as an array index if it is an integer in [0, max_small), and nullopt
+  // otherwise.
   static std::optional<std::size_t> small_integer(const Thing& thing) {
     std::int64_t integer = -1;
     if constexpr (std::is_integral_v<Thing>) {
@@ -103,6 +107,7 @@ class SmallNumbers {
     if (integer < 0 || integer >= max_small) return std::nullopt;
     return static_cast<std::size_t>(integer);
   }
+  // Returns the dense number of a small integer, and assigns the next one if it is new.
   std::uint32_t number_of_small(std::size_t integer) {
     if (integer >= small_.size()) small_.resize(std::max(integer + 1, small_.size() * 2), none);
     if (small_[integer] == none) small_[integer] = count_++;

@@ -52,17 +52,22 @@ class CausalJudge {
   }
   // Computes a level's result, which `result_of` caches.
   Result decide(CausalLevel level);
+  // Returns the result for one session guarantee. The first call checks and caches all four.
   Result decide_guarantee(SessionGuarantee guarantee);
   Result decide_read_atomic();
-  // Also builds `order_` and `conflicts_`, which the stronger levels need.
+  // Checks causal consistency. It also builds `order_` and `conflicts_`, which the stronger levels
+  // need.
   Result decide_causal();
   Result decide_convergence();
   // Checks PRAM if `order` is null, and causal memory otherwise.
   Result decide_views(CausalOrder* order);
+  // Returns the result for a level, checking it first if it is not cached.
   const Result& result_of(CausalLevel level);
   // Proves each stale read, and returns the proof with the fewest operations.
   CausalProof shortest_stale(const std::vector<ConflictOrder::Stale>& stale,
                              std::string_view pattern);
+  // Builds the cycle of ordering constraints which proves that the read missed a newer write in its
+  // causal past.
   CausalProof prove_stale(PathSearch& search, const ConflictOrder::Stale& stale) const;
 
   const CausalHistory& history_;

@@ -82,11 +82,12 @@ class PathSearch {
     LinkReason reason = LinkReason::session_order;
     std::uint32_t read = 0;
   };
-  // Calls `reach` for each successor of the operation.
+  // Queues the unvisited successors of the operation that `limits` allows.
   void expand(std::uint32_t operation, const Limits& limits);
   // Queues the operation and records the link to it, unless it is visited or outside the limits.
   void reach(std::uint32_t operation, std::uint32_t from, LinkReason reason, std::uint32_t read,
              const Limits& limits);
+  // Returns whether the operation lies in the range that `limits` allows for its session.
   bool is_inside(std::uint32_t operation, const Limits& limits) const;
 
   const CausalHistory& history_;

@@ -22,6 +22,7 @@ class ClockTree {
 
   explicit ClockTree(std::uint32_t sessions);
 
+  // Returns the clock's entry for a session: one past its last known operation, or 0 if none is.
   std::uint32_t bound(Clock clock, std::uint32_t session) const {
     for (unsigned shift = top_; shift > 0; shift -= digit) {
       clock = cell(clock, (session >> shift) & (width - 1));
@@ -56,6 +57,7 @@ class ClockTree {
   static constexpr unsigned digit = 5;
   static constexpr std::uint32_t width = 1U << digit;
 
+  // Returns an entry of a tree node: a child node, or in a leaf a session's clock value.
   std::uint32_t cell(Clock node, std::uint32_t index) const {
     return cells_[(std::size_t{node} << digit) + index];
   }

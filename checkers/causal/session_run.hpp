@@ -42,6 +42,7 @@ class SessionRun {
     end_[session] = end;
     wants_[session] = wake_at_[session] = first_waiter_[session] = none;
   }
+  // Returns whether the topological sort has already passed this operation.
   bool is_done(std::uint32_t operation) const {
     return operation < at_[history_.session_of[operation]];
   }

@@ -75,6 +75,7 @@ class BeforeReads {
   std::uint32_t session() const { return session_; }
   // Returns the added edges, without repetitions and without those that the base order implies.
   std::span<const Edge> edges() const { return edges_; }
+  // Returns the violation that `compute` found without a search for cycles, if any.
   const std::optional<Refutation>& refutation() const { return refutation_; }
   std::uint64_t steps() const { return steps_; }
 
@@ -94,18 +95,19 @@ class BeforeReads {
  private:
   using Clocks = std::vector<ClockTree::Clock>;
 
-  // Like `is_before`, but according to `clocks`.
+  // Returns whether the operation is the read at `index` or precedes it according to `clocks`.
   bool is_below(const Clocks& clocks, std::uint32_t operation, std::uint32_t index) const {
     const std::uint32_t session = history_.session_of[operation];
     return (session == session_ && operation <= reads_[index]) ||
            operation < tree_->bound(clocks[index], session);
   }
-  // Like `first_after`, but according to `clocks`.
+  // Returns the index of the first read that the operation precedes according to `clocks`.
   std::uint32_t first_in(const Clocks& clocks, std::uint32_t operation, std::uint32_t index) const;
   // Initializes the reads' clocks, and sets the refutation if a read returned a later own write.
   void start();
+  // Records for each operation the first of the session's reads that it precedes, in `first_read_`.
   void fill_first_reads();
-  // Like `first_after`, but ignores the added edges.
+  // Returns the index of the first read that the operation precedes without any added edge.
   std::uint32_t first_surely_after(std::uint32_t operation, std::uint32_t index) const {
     return fills_ ? first_read_[operation] : first_in(base_, operation, index);
   }
@@ -115,9 +117,11 @@ class BeforeReads {
   bool is_implied(std::uint32_t from, std::uint32_t to) const;
   // Extends the read's predecessors until they are closed under the edges of later reads.
   void close(std::uint32_t index);
-  // Adds the edges that the read implies, or sets the refutation.
+  // Orders the earlier writes of the read's key before the write that it returned. Records a
+  // violation in `refutation_` if that is impossible.
   void look(std::uint32_t index);
-  // Calls `compare` on the slot's last write below `bound`, unless the read returned that write.
+  // Orders the last write below `bound` in the slot (one session's writes of one key) before the
+  // write that the read returned, unless they are the same. It may record a violation.
   void look_at(std::uint32_t index, std::uint32_t slot, std::uint32_t bound);
   // Orders `write` before the read's source, or sets the refutation if that is impossible.
   void compare(std::uint32_t index, std::uint32_t slot, std::uint32_t write);
@@ -189,11 +193,13 @@ class ReadLayers {
     std::uint32_t to;
     std::uint32_t edge;
   };
+  // Fills `inner_` with the edges whose two ends first precede the same read. Only those can lie on
+  // a cycle.
   void find_inner_edges(const BeforeReads& before, std::uint64_t& steps);
   bool is_acyclic(const BeforeReads& before, std::span<const Inner> edges, std::uint64_t& steps);
   // Returns whether the layer is acyclic, by testing its edges pairwise, and sets `suspects_`.
   bool compare(const BeforeReads& before, std::span<const Inner> edges);
-  // Like `compare`, but sorts the layer topologically.
+  // Returns whether the layer with these edges is acyclic, by sorting it topologically.
   bool run(const BeforeReads& before, std::span<const Inner> edges, std::uint64_t& steps);
   // Returns a predecessor of the operation that is not done yet, or `none`.
   std::uint32_t blocker(const BeforeReads& before, std::uint32_t operation);
@@ -201,7 +207,8 @@ class ReadLayers {
     if (history_.session_of[a] == history_.session_of[b]) return a <= b;
     return order_ != nullptr && order_->precedes(a, b);
   }
-  // Other layers are done, or do not matter.
+  // Returns whether the current topological sort has passed the operation, or does not include its
+  // session.
   bool is_done(std::uint32_t operation) const {
     return run_of_[history_.session_of[operation]] != runs_ || run_.is_done(operation);
   }
