@@ -64,12 +64,14 @@ class EdnReader {
   [[noreturn]] void refuse(const std::string& what, bool is_cut_off = false) const;
   bool is_at_end() const { return at_ >= text_.size(); }
   char peek() const { return text_[at_]; }
+  // Consumes one character, and counts the line if it is a newline.
   void advance();
   // Skips white space, commas, comments and discarded forms.
   void skip_blank(int depth);
   // Reads the form that must follow a tag or another prefix, which `after` names in errors.
   Value read_next(int depth, std::string_view after);
   Value read_form(int depth);
+  // Reads the elements of a collection, and consumes its `closing` bracket.
   Value::List read_items(char closing, int depth);
   // Reads a map. A nonempty `space` is a Clojure namespace, which is prefixed to the keys.
   Value read_map(int depth, std::string_view space = "");
@@ -84,7 +86,10 @@ class EdnReader {
   Value read_map_in_space(int depth);
   // Reads Clojure's #<...> as a string.
   Value read_unreadable();
+  // Consumes and returns the text up to the next delimiter, which may be empty.
   std::string_view read_token();
+  // Converts a token to nil, a boolean, a keyword or a number; a symbol becomes a string. Throws
+  // EdnError if it is malformed.
   Value value_of_token(std::string_view token) const;
 
   std::string_view text_;

@@ -40,6 +40,7 @@ Time zero_of_clock(Time first);
 
 // Returns the event that these fields describe, without its process, index and time.
 Event event_of(const ToldFields& told);
+// Returns whether the field's name is `final?`, `final` or Kafka's `seek-to-beginning?`.
 bool marks_final_operation(std::string_view field);
 // Returns whether the field is a Kafka consumer's nonempty `:rebalance-log`.
 bool records_rebalance(std::string_view field, const Value& value);
@@ -98,6 +99,7 @@ class ForeignEvents {
   [[noreturn]] void refuse(std::int64_t line, std::string rule) const;
   // Returns the process's own number, or a provisional negative one for a name or a nonzero lane.
   ProcessId number_of(const Value& process, int lane);
+  // Allocates a process number that the file does not use, and records `name` for messages.
   ProcessId new_process(std::string name);
   std::string name_of(ProcessId process) const;
   // Orders the events and normalizes their times. Without timestamps, positions serve as times.

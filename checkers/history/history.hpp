@@ -68,6 +68,7 @@ class HistoryBuilder {
   // memory. `in_file` is the event's position in the file, in the origin's unit, or -1 to use
   // event.index. Throws HistoryError, and then leaves the builder unchanged.
   void add(const Event& event, std::int64_t line, std::int64_t in_file = -1);
+  // Returns the history and resets the builder. Operations still in flight have the outcome info.
   History finish();
   // Reserves memory for this many operations.
   void expect(std::size_t operations) { operations_.reserve(operations); }
@@ -77,7 +78,10 @@ class HistoryBuilder {
   [[noreturn]] void refuse(std::int64_t line, std::string rule) const;
   // Throws HistoryError for an index or time out of order, a negative process or an empty `f`.
   void check_order(const Event& event, std::int64_t line) const;
+  // Starts an operation. Throws HistoryError if its process has one in flight or has ended in info.
   void add_invocation(const Event& event, std::int64_t line, std::int64_t in_file);
+  // Completes the process's operation in flight, and retires the process after an info. Throws
+  // HistoryError if there is no such operation, or its `f` or key differs.
   void add_completion(const Event& event, std::int64_t line, std::int64_t in_file);
   std::string name_of(ProcessId process) const;
 

@@ -23,7 +23,7 @@ class ReadingTime {
   // Throws ReadingTooLong if the time is up. It is cheap, since it checks only once in thousands of
   // calls.
   static void ask();
-  // Like `ask`, but checks on every call.
+  // Throws ReadingTooLong if the time is up. Unlike `ask`, it checks on every call.
   static void ask_now();
 };
 

@@ -70,6 +70,7 @@ struct SameName {
   bool operator()(const std::string& a, const std::string& b) const { return is_same_text(a, b); }
 };
 
+// Returns whether `a` sorts before `b`, like `a < b` but faster for short texts.
 inline bool is_text_before(std::string_view a, std::string_view b) {
   const std::uint64_t first = first_letters(a), second = first_letters(b);
   return first != second ? first < second : a < b;

@@ -167,6 +167,7 @@ class Value {
 
   Value(const Counted* shared, Tag tag) : held_{.shared = shared}, tag_(tag) {}
 
+  // Returns whether the value's type keeps its data in reference-counted memory.
   bool is_shared() const { return tag_ >= Tag::text; }
   // Returns the shared data. T must be the type that the tag indicates.
   template <typename T>
@@ -175,15 +176,19 @@ class Value {
   }
   void give_up() const;  // releases this value's reference to the shared data
   void destroy() const;  // frees the shared data after its last reference
+  // Compares two values: numbers by their value, and all others by kind and then by content.
   static std::strong_ordering order_of(const Value& a, const Value& b);
 
+  // Throws std::bad_variant_access if `is_such`, an accessor's test of the type, is false.
   static void expect(bool is_such) {
     if (!is_such) refuse_access();
   }
+  // Throws std::bad_variant_access, for an accessor that was called on a value of another type.
   [[noreturn]] static void refuse_access();
   const ExactNumber* exact_number() const;
   // Returns the value of a double such as 2.0 as an integer; nullopt for anything else.
   std::optional<std::int64_t> whole_real() const;
+  // Converts a double such as 2.0 to an integer. Throws std::bad_variant_access for anything else.
   std::int64_t integer_of_real() const;
 
   Held held_{.integer = 0};

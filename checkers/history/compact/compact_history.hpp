@@ -30,6 +30,7 @@ struct CompactOperation {
   Time invoke_time{}, complete_time{};
   std::int64_t invoked_in_file = 0, completed_in_file = 0;
 
+  // Returns the event index of the completion, or Operation::never if the outcome is info.
   std::int64_t completed_at() const {
     return outcome == Outcome::info ? Operation::never : std::int64_t{ended_at};
   }

@@ -30,10 +30,11 @@ class ValueCell {
   constexpr ValueCell() = default;  // nil
   constexpr ValueCell(Tag tag, std::size_t place)
       : bits_(static_cast<std::uint32_t>(place << 3) | static_cast<std::uint32_t>(tag)) {}
+  // Returns whether the integer is small enough (31 bits) to be stored in the cell itself.
   static constexpr bool fits(std::int64_t number) {
     return number >= -(1 << 30) && number < (1 << 30);
   }
-  // Requires a number that fits.
+  // Returns a cell that holds the integer itself. Requires `fits(number)`.
   static constexpr ValueCell of_integer(std::int64_t number) {
     ValueCell cell;
     cell.bits_ = static_cast<std::uint32_t>(number) << 1 | 1;
@@ -44,6 +45,7 @@ class ValueCell {
   bool is_small_integer() const { return (bits_ & 1) != 0; }
   bool is(Tag tag) const { return (bits_ & 7) == static_cast<std::uint32_t>(tag); }
   bool is_list() const { return is(Tag::list); }
+  // Returns whether the cell refers to the micro-operations of a transaction or its request.
   bool has_steps() const { return (bits_ & 5) == 4; }
   std::int32_t integer() const { return static_cast<std::int32_t>(bits_) >> 1; }
   // Returns the index of the constant, list or first step that the cell refers to.
@@ -146,6 +148,7 @@ class CompactValues {
 // Numbers cells from 0 in the order of their first appearance.
 class CellNumbers {
  public:
+  // Returns the cell's dense number, and assigns the next one if the cell is new.
   std::uint32_t number_of(ValueCell cell) {
     std::uint32_t& entry = cell.bits() < dense_.size() ? dense_[cell.bits()] : find(cell);
     if (entry == 0) entry = ++count_;

@@ -19,8 +19,10 @@ class EventValues {
   // Switches to the table of the next piece, which must stay alive until the next call.
   void start_piece(const CompactValues& values);
 
+  // Copies a value from the current piece of the file into the history, and returns its cell there.
   ValueCell add(ValueCell cell) { return cell.is_list() ? add_list(cell) : add_constant(cell); }
-  // Copies the value of an invocation.
+  // Copies the value of an invocation into the history, and returns its cell there. A transaction
+  // is stored as micro-operations in the history's `steps`.
   ValueCell add_input(ValueCell cell);
   // Copies the value of a completion, sharing storage with `input`, a cell of the history.
   ValueCell add_output(ValueCell cell, ValueCell input);
@@ -30,14 +32,19 @@ class EventValues {
   }
 
  private:
-  // Only translates the cell, since `start_piece` has already copied all constants.
+  // Returns the history's cell for a non-list value of the current piece. It adds nothing, since
+  // `start_piece` has already copied all constants.
   ValueCell add_constant(ValueCell cell) const {
     return cell.is_small_integer() ? cell : constants_[cell.index()];
   }
   ValueCell add_list(ValueCell list);
+  // Returns true if the list `cell`, of the current piece, certainly equals `known`, a cell of the
+  // history.
   bool repeats_list(ValueCell cell, ValueCell known) const;
   // Returns whether there are steps, and each is a read of nil or a write or append of a scalar.
   bool is_request(std::span<const ValueCell> steps) const;
+  // Returns whether a completion's micro-operations repeat those of `request`, with a scalar or a
+  // list of scalars as the result of each read.
   bool matches_request(std::span<const ValueCell> steps,
                        std::span<const CompactStep> request) const;
   // Stores a read's result in `step`; a list is stored as a prefix of a shared list.

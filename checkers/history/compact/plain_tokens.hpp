@@ -31,6 +31,7 @@ inline bool is_in_class(char c, CharacterClass wanted) {
   return (character_classes[static_cast<unsigned char>(c)] & wanted) != 0;
 }
 
+// Returns the first position from `at` on whose character is not in the class.
 inline const char* end_of_class(const char* at, CharacterClass wanted) {
   while (is_in_class(*at, wanted)) ++at;
   return at;
@@ -57,7 +58,8 @@ inline constexpr std::array<std::uint64_t, 9> powers_of_ten = {
   return count;
 }
 
-// Parses a nonnegative integer without a leading zero, up to INT64_MAX.
+// Parses a nonnegative integer without a leading zero, up to INT64_MAX. Returns the position after
+// it, or nullptr if there is none.
 [[gnu::always_inline]] inline const char* natural(const char* at, std::int64_t& out) {
   constexpr std::size_t max_digits = 19;  // as many as nanoseconds since 1970 have
   std::uint64_t number = 0;
@@ -74,6 +76,8 @@ inline constexpr std::array<std::uint64_t, 9> powers_of_ten = {
   return at + count;
 }
 
+// Parses an integer with an optional minus into `out`. Returns the position after it, or nullptr if
+// there is none or it is -0.
 [[gnu::always_inline]] inline const char* integer(const char* at, std::int64_t& out) {
   if (*at != '-') return natural(at, out);
   at = natural(at + 1, out);
@@ -87,7 +91,7 @@ inline constexpr std::array<std::uint64_t, 9> powers_of_ten = {
   return at != nullptr && is_in_class(*at, after_token) ? at : nullptr;
 }
 
-// Parses a quoted ASCII string without escapes.
+// Parses a quoted ASCII string without escapes. Returns the position after it, or nullptr.
 inline const char* quoted(const char* at, std::string_view& out) {
   if (*at != '"') return nullptr;
   const char* const end = end_of_class(at + 1, in_quotes);
@@ -95,6 +99,7 @@ inline const char* quoted(const char* at, std::string_view& out) {
   return *end == '"' ? end + 1 : nullptr;
 }
 
+// Parses an EDN keyword into `out`, without its colon. Returns the position after it, or nullptr.
 inline const char* keyword(const char* at, std::string_view& out) {
   if (*at != ':') return nullptr;
   const char* const end = end_of_class(at + 1, in_keyword);
@@ -102,7 +107,8 @@ inline const char* keyword(const char* at, std::string_view& out) {
   return out.empty() ? nullptr : require_delimiter(end);
 }
 
-// Matches the token `expected`, which must be shorter than the padding.
+// Matches the token `expected`, which must be shorter than the padding. Returns the position after
+// it, or nullptr if it is absent or no delimiter follows.
 [[gnu::always_inline]] inline const char* literal(const char* at, std::string_view expected) {
   const bool is_there = std::memcmp(at, expected.data(), expected.size()) == 0;
   return is_there ? require_delimiter(at + expected.size()) : nullptr;

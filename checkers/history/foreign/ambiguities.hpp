@@ -35,6 +35,7 @@ class OpenFields {
   bool empty() const { return fields_.empty(); }
   // Returns the quoted names of the fields that vary, separated by commas; empty if none does.
   std::string differing() const;
+  // Appends one warning that names the ignored fields whose values vary between events, if any do.
   void warn_of_differing(const std::string& source, std::vector<std::string>& warnings) const;
   // Returns the names of the fields that hold a version or a condition, which a plain register
   // ignores.

@@ -99,12 +99,15 @@ class GatheredFields {
   // Whether a map is the outermost one, a nested request or a nested response.
   enum class Part : std::uint8_t { whole, asked, answered };
 
+  // Records each field of the map under the meaning of its name, descending into a nested request
+  // or response. `part` says which of these the map itself is.
   void gather(const Value& map, Part part);
   const Value* value_of(FieldKind kind) const { return slot(kind).value; }
   const FieldSlot& slot(FieldKind kind) const { return slots_[static_cast<std::size_t>(kind)]; }
   // Returns whether the map has a field of this kind, even one whose value is nil.
   bool is_there(FieldKind kind) const { return is_there_[static_cast<std::size_t>(kind)]; }
-  // Treats `late_answer` as the result, and not as the end time.
+  // Records an ambiguous field like "response" as the operation's result, and not as its end time.
+  // Requires that `late_answer` is set.
   void take_late_answer() { offer(*late_name_, *late_answer, {FieldKind::answer, 1}); }
   // Files the "old value" field, if any, under `kind`: it is the expected value of a cas, and the
   // result of any other operation.
@@ -128,9 +131,17 @@ class GatheredFields {
   bool speaks(const Value& map, bool is_itself);
   // Returns whether a nested map describes a response, and is not just the returned value.
   bool tells(const Value& map);
+  // Records a field as a timestamp or duration. A value that is not a time may count as a nested
+  // request or response, an operation name or a success flag; otherwise the field is unused.
   void take_time(const std::string& name, const Value& value, FieldMeaning meaning);
+  // Updates the operation's outcome and error text from a status, error or "found" field. A status
+  // that is a string is only added to `labels`, to be interpreted later.
   void take_outcome(const std::string& name, const Value& value, FieldMeaning meaning);
+  // Records a field as a candidate for the operation's value, or descends into it if it is a nested
+  // request. An argument list with one element is unwrapped.
   void take_value(const std::string& name, const Value& value, FieldMeaning meaning);
+  // Records a field as a candidate for the operation's result, or descends into it if it is a
+  // nested response. A field that could also be the end time is set aside in `late_answer`.
   void take_answer(const std::string& name, const Value& value, FieldMeaning meaning);
   // Files a non-nil field under its meaning, descending into a nested request or response.
   void take(const std::string& name, const Value& value, FieldMeaning meaning);

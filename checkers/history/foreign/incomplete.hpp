@@ -29,8 +29,8 @@ bool add_what_was_there(std::vector<ForeignEvent>& events, ProcessId process);
 // check must not use one.
 void add_all_invocations(std::vector<ForeignEvent>& events);
 
-// Jepsen's RabbitMQ test records the dequeues of a drain between the drain's own two events. Such a
-// drain becomes an operation of another process that follows them and takes only what they did not.
+// Rewrites each drain that has its dequeues between its own two events, as in Jepsen's RabbitMQ
+// test. The drain moves to a new process, follows them, and returns only what they did not.
 void flatten_drains(std::vector<ForeignEvent>& events,
                     const std::function<ProcessId(ProcessId)>& another_process);
 

@@ -34,13 +34,16 @@ KeyedLook look_for_keys(const std::vector<ForeignEvent>& events);
 // The incremental form of `look_for_keys`.
 class KeyEvidence {
  public:
+  // Records what an event shows about keys: whether it has a key field and, for an invocation,
+  // whether its value is a [key value] pair.
   void add_event(const Event& event, std::int64_t line);
-  // Must be called for each ok completion.
+  // Records whether a completion repeats the key of its invocation's [key value] pair. Call it for
+  // each ok completion.
   void add_answer(const Event& invocation, const Event& completion);
   // Returns whether some invocation makes sense only with a key. Later events may still contradict
   // that.
   bool suggests_keys() const { return look_.is_keyed && 4 * with_key_field_ < events_; }
-  // Returns the conclusion from the events so far.
+  // Returns whether the events so far have [key value] pairs as values, with the first exception.
   KeyedLook look() const;
 
  private:

@@ -43,9 +43,9 @@ void normalize_try_lock(Event& event);
 // Returns whether a register write completed with a value other than its argument.
 bool completes_with_other_value(const Event& completion, const Value& argument);
 
-// Knossos takes a write's value from its completion, which may add a version to it. If reads return
-// such values, this does the same, and warns. Needs paired events, and keys apart from values.
-// Returns why a violation would then be uncertain; empty if it would not.
+// Replaces the arguments of writes by their completions' values, as Knossos does, and warns, if
+// those extend the arguments (with a version, say) and are what reads return. Returns why a
+// violation would be uncertain, or an empty string. Events must be paired and keys split off.
 std::string settle_completed_writes(std::vector<ForeignEvent>& events, const std::string& source,
                                     std::vector<std::string>& warnings);
 

@@ -49,6 +49,7 @@ Time time_since_1970(std::int64_t number);
 // Infers the unit of a file's integer timestamps from its fractional ones.
 class TimeScale {
  public:
+  // Adopts the unit that was guessed for this timestamp, if any, as the unit of the whole file.
   void see(const ToldTime& told) {
     if (told.guessed != TimeUnit::unsaid) unit_ = told.guessed;
   }

@@ -83,6 +83,8 @@ Ending ending_in(const std::string& field, FieldKind kind, const Value& value);
 // Whether a field claims that the operation had no effect. `denied` means that the effect is
 // unknown, as after a timeout, whatever other fields claim.
 enum class Refusal : std::uint8_t { unsaid, said, denied };
+// Returns whether an outcome or error field claims that the operation had no effect (`said`), that
+// its effect is unknown (`denied`), or neither (`unsaid`).
 Refusal refusal_in(const std::string& field, FieldKind kind, const Value& value);
 
 }  // namespace faultrig

@@ -14,6 +14,8 @@ namespace faultrig {
 void read_as(HistoryFormat format, std::string_view text, const std::string& source,
              const ReadOptions& options, AnyHistory& result);
 
+// Derives the options for reading records of whole operations. Naming a model also turns on the
+// splitting of etcd requests by key.
 RecordOptions record_options(const ReadOptions& options);
 
 // Builds the history from all maps that were added, and stores it and its metadata in `result`.

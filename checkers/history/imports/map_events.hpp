@@ -24,8 +24,8 @@ class MapEvents {
   // Adds an event or a record. Throws HistoryError with the line.
   void add(const Value& map, std::int64_t line);
   bool is_empty() const { return events_.is_empty() && records_.is_empty() && calls_.empty(); }
-  // Notes that the text ends inside a map. A lost last event only shortens the run, but a lost
-  // record may be a write that others have seen.
+  // Counts a truncated last record of a whole operation as skipped input, since it may be a write
+  // that others have seen. Does nothing in a file of events, where the loss only shortens the run.
   void skip_truncated(std::int64_t line);
   // Builds the history; see ForeignEvents::finish.
   History finish(Keyed keyed, bool mends = true);
@@ -44,6 +44,8 @@ class MapEvents {
     Value::Map record;
     std::int64_t line;
   };
+  // Stores a Porcupine call, or joins a return with its call into one operation. Throws
+  // HistoryError for a return without a call, or a call whose id is already in flight.
   void add_porcupine_event(const Value& event, bool is_return, std::int64_t line);
   // Adds a Porcupine call and its return as one record; `return_line` is 0 if it never returned.
   void add_pair(PendingCall call, std::int64_t return_line);
@@ -84,6 +86,7 @@ class JsonMaps {
   std::int64_t line = 1;  // the line on which that map begins
 
  private:
+  // Advances past the white space, commas and square brackets between two maps.
   void skip_between() {
     constexpr std::string_view between = " \t\r\n,[]";
     while (at_ < text_.size() && between.find(text_[at_]) != between.npos) {

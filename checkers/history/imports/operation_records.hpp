@@ -71,13 +71,16 @@ class OperationRecords {
   // Adds a record whose times are only sequence numbers of events.
   void add_untimed(const Value& map, const ToldFields& told, std::int64_t line,
                    std::int64_t return_line);
-  // Requires is_etcd_watch(map).
+  // Adds an etcd watch as an operation of the client "watcher", or counts it as skipped if requests
+  // are split by key. Requires `is_etcd_watch(map)`.
   void add_etcd_watch(const Value& map, std::int64_t line);
   bool is_empty() const { return records_.empty(); }
   // Adds all records to `events` in time order, as invocations and completions.
   void feed(ForeignEvents& events);
 
+  // Returns the name of the model that the records imply; empty if they imply none.
   const std::string& model() const { return model_; }
+  // Returns the name of the checker that the records imply; empty if they imply none.
   const std::string& checker() const { return checker_; }
   // Returns the initial value of keys as JSON; empty for the default. In Go programs, a key that
   // was never written reads as "" and not as nil.
@@ -114,9 +117,13 @@ class OperationRecords {
  private:
   // Throws HistoryError if the record's end time is a text that cannot be parsed.
   void validate_end_time(const ToldFields& told, std::int64_t line) const;
+  // Sets the record's `call` and `end` from its parsed times and duration. Throws HistoryError if
+  // it ends before it starts, or HistoryUnclear if the units are ambiguous.
   void resolve_times(Record& record) const;
   // Adds one single-key operation of a split request, with the client and times of `record`.
   void add_etcd(const EtcdOperation& one, Record record);
+  // Adds an etcd request as one operation or, if the options say so, as operations on single keys.
+  // What such a split loses is counted as skipped input.
   void add_etcd_request(const Value& input, const Value& output, Record record);
   // Adds a whole etcd request or watch, and selects `etcd_checker`.
   void add_translated(Operation operation, Record record);

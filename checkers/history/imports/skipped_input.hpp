@@ -35,6 +35,8 @@ class SkippedInput {
     std::uint64_t count;
     std::string first;  // "line 7"; may be empty
   };
+  // Adds the count to the entry with the same description, keeping the higher risk. Beyond 20
+  // descriptions, new ones are counted together as "other parts".
   void add(const Kind& more);
 
   std::vector<Kind> kinds_;

@@ -20,7 +20,7 @@ class PlainScanner {
  public:
   explicit PlainScanner(std::string_view text) : at_(text.data()), end_(at_ + text.size()) {}
 
-  // Parses a value of any type.
+  // Parses a value of any type into `out`. Returns false if the text needs the full JSON parser.
   bool any(Value& out, int depth = 0);
   // Parses an integer. It stops inside `1.5` or `1e3`, so that the caller fails on the next token.
   bool integer(std::int64_t& out) {
@@ -79,8 +79,11 @@ class PlainScanner {
  private:
   static constexpr int maximum_digits = 18;  // always fits into 64 bits
 
+  // Parses an array into `out`. Returns false if the text needs the full JSON parser.
   bool list(Value& out, int depth);
+  // Parses an object into `out`. Returns false if the text needs the full JSON parser.
   bool map(Value& out, int depth);
+  // Consumes `expected` if it comes next, and returns whether it did.
   bool word(std::string_view expected);
   // Decodes the escape after a backslash and appends it to `out`.
   bool escaped(std::string& out);
