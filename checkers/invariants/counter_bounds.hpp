@@ -28,6 +28,8 @@ struct CounterBoundsOptions {
   bool eventual = false;  // only final reads must include all acknowledged adds
 };
 
+// Returns a checker that each read of a counter is a possible sum of the adds: the acknowledged
+// ones, plus any of the concurrent and indeterminate ones.
 std::unique_ptr<Checker> make_counter_bounds_checker(const CounterBoundsOptions& options = {});
 
 }  // namespace faultrig

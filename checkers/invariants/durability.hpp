@@ -23,6 +23,8 @@ inline constexpr const char* durability_check = "durability";
 inline constexpr const char* durable_writes_guarantee = "durable-writes";
 inline constexpr const char* durable_writes_option = "durable_writes";
 
+// Returns a checker that the final reads of an eventually consistent store show no lost
+// acknowledged write, and no value that was never written.
 std::unique_ptr<Checker> make_durability_checker();
 
 }  // namespace faultrig

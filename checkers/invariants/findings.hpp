@@ -101,12 +101,15 @@ class PropertyFindings {
   };
   // Adds the marked operation to the group's counts by node and to its range of time.
   static void take(Group& group, const Mark& mark);
+  // Returns how many of the group's findings came with a representative operation (a Mark).
   static std::uint64_t marked_in(const Group& group);
   // Returns the summary of a group: "all 7 were acknowledged by n1 ...", or "3 of these 7 ...".
   static std::string marks_of(const Group& group);
+  // Returns the findings of this property, adding an empty group if there are none yet.
   Group& group_of(std::string_view property);
+  // Stores a finding for the report, with its operations sorted by invocation and deduplicated.
   static void keep(Group& group, const std::optional<Value>& key, Told told);
-  // The overload for findings without versions.
+  // Stores a finding for the report, given only its description and its operations.
   static void keep(Group& group, const std::optional<Value>& key,
                    std::pair<std::string, std::vector<Operation>> told) {
     keep(group, key, Told{std::move(told.first), std::move(told.second)});
@@ -131,6 +134,7 @@ class ElementNumbers {
   // Integers in [0, table_limit) use the table, which grows on demand.
   explicit ElementNumbers(std::size_t table_limit) : table_limit_(table_limit) {}
 
+  // Returns the element's dense number, and assigns the next one if the element is new.
   std::uint32_t number_of(const Value& element) {
     std::uint32_t& number = slot_for(element);
     if (number == none) {
@@ -143,6 +147,7 @@ class ElementNumbers {
   std::size_t size() const { return elements_.size(); }
 
  private:
+  // Returns the entry that holds the element's number, creating it as `none` if necessary.
   std::uint32_t& slot_for(const Value& element) {
     if (!element.is_integer() || element.as_integer() < 0 ||
         static_cast<std::size_t>(element.as_integer()) >= table_limit_) {

@@ -25,6 +25,7 @@ struct MonotonicOptions {
   std::vector<std::string> kinds = {"read", "get"};  // the operations (`f`) to check
 };
 
+// Returns a checker that the numbers which a process reads from a key never decrease.
 std::unique_ptr<Checker> make_monotonic_checker(const MonotonicOptions& options = {});
 
 }  // namespace faultrig

@@ -27,6 +27,8 @@ struct OperationRole {
   bool changes = true;   // it modifies the state
   bool observes = true;  // its response reveals the state
 };
+// Returns whether operations named `f` modify the state, observe it, or both. An unknown name
+// counts as both.
 OperationRole role_of(std::string_view f);
 
 // Returns a sentence on why these operations test nothing; empty if they do test something.

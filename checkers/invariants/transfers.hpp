@@ -50,7 +50,11 @@ class Ledger {
     bool is_reversed;
     std::int64_t first_account, scale;
   };
+  // Returns the totals moved from the transfer's source to its destination, creating them as zero
+  // if necessary.
   Flow& flow_of(const Value& transfer);
+  // Describes the account whose balance is furthest from what the transfers allow under this
+  // interpretation. Returns an empty string if every balance is possible.
   std::string contradiction(const Value& balances, const Interpretation& reading) const;
 
   std::optional<Value> initial_;
