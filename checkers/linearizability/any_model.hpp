@@ -30,8 +30,11 @@ class AnyModel {
   };
 
   virtual ~AnyModel() = default;
+  // Translates an operation into the command that `step` takes. Throws ModelMismatch if the model
+  // does not support it.
   virtual Command compile(const Operation& operation) = 0;
   virtual ModelState initial() const = 0;
+  // Returns the state after the command, or nullopt if the command is illegal in this state.
   virtual std::optional<ModelState> step(ModelState state, const Command& command) = 0;
   // Like `step`, for a model whose transitions depend on real time. The operation began at
   // `invoked_at`, and some unplaced operation ends at `deadline`. Other models ignore both.
@@ -39,12 +42,20 @@ class AnyModel {
                                                 std::int64_t invoked_at, std::int64_t deadline) = 0;
   // Returns whether `step_within` treats equal commands differently depending on `invoked_at`.
   virtual bool cares_when() const = 0;
+  // Returns whether the command never changes the state.
   virtual bool is_pure(const Command& command) const = 0;
+  // Returns whether the command is a blind write: legal in every state, with the same next state.
   virtual bool is_blind(const Command& command) const = 0;
+  // Returns whether the state is always the last value written, or the initial one.
   virtual bool remembers_only_last_write() const = 0;
+  // Returns the only state in which the command is legal; nullopt if the model names none.
   virtual std::optional<ModelState> observed(const Command& command) const = 0;
+  // Returns the state after a mutation if that is always the same, and nullopt otherwise.
   virtual std::optional<ModelState> written(const Command& command) const = 0;
+  // Returns the interned number of the collection element that the command concerns. Returns
+  // nullopt if it has none, or if shrinking may not drop that element's operations.
   virtual std::optional<std::uint32_t> element(const Command& command) const = 0;
+  // Returns a message that explains why `step` rejects the command in this state.
   virtual std::string refusal(ModelState state, const Command& command) const = 0;
   virtual std::string describe(ModelState state) const = 0;
   virtual std::size_t bytes() const = 0;
@@ -53,7 +64,7 @@ class AnyModel {
   virtual std::optional<ModelState> excluded(const Command& command) const = 0;
   // For an append to a register, returns the interned number of the suffix.
   virtual std::optional<ModelState> appended(const Command& command) const = 0;
-  // Returns the value behind such a number or behind a state; nil if the model has no appends.
+  // Returns the value behind a state or a result of `appended`; nil if the model has no appends.
   virtual const Value& value_of(ModelState state) const = 0;
   // Returns a message about responses that could be checked only in part, or an empty string. Call
   // it after compiling all commands.

@@ -37,6 +37,7 @@ class ConfigurationStore {
     std::uint32_t hash = 0;
     std::uint32_t number = 0;  // the configuration's number plus 1; 0 marks a free slot
   };
+  // Returns the slot that holds the configuration, or the free one where it would be inserted.
   std::size_t find_slot(const std::uint64_t* words, std::uint32_t hash) const;
   std::uint32_t hash_of(const std::uint64_t* words) const;
   void grow();

@@ -85,6 +85,7 @@ class CoreShrinker {
   }
 
  private:
+  // Returns for each operation its times, and the states that it read and wrote.
   static std::vector<Sighting> sightings_of(const AnyModel& model,
                                             std::span<const Interval> intervals) {
     std::vector<Sighting> sightings;
@@ -121,6 +122,8 @@ class CoreShrinker {
     return numbers.size() < before && is_minimal_;
   }
 
+  // Returns whether shrinking may remove this operation: the model is a register, or the operation
+  // is read-only or concerns one element of a collection.
   bool can_drop(std::uint32_t number) const {
     const auto& command = intervals_[number].command;
     return model_.remembers_only_last_write() || model_.is_pure(command) || model_.element(command);
@@ -173,8 +176,8 @@ class CoreShrinker {
     return is_over;
   }
 
-  // Like `fails`, but remembers small subsets that did not fail, since shrinking often repeats
-  // them.
+  // Returns whether these intervals are proved not linearizable. Small subsets that did not fail
+  // are cached, since shrinking often repeats them.
   bool fails_if_new(const std::vector<std::uint32_t>& numbers) {
     constexpr std::size_t longest_remembered = 256;
     if (numbers.size() > longest_remembered) return fails(numbers);
@@ -187,6 +190,7 @@ class CoreShrinker {
     return true;
   }
 
+  // Returns copies of the items at the indices `numbers`.
   template <typename Item>
   static std::vector<Item> selected(std::span<const Item> all,
                                     std::span<const std::uint32_t> numbers) {
@@ -196,6 +200,7 @@ class CoreShrinker {
     return part;
   }
 
+  // Checks whether the operations at the indices `numbers` are linearizable by themselves.
   Decision decide_part(std::span<const std::uint32_t> numbers, const SearchLimits& limits) {
     if (register_) {
       auto decision = decide_register(selected<RegisterOperation>(*register_, numbers),

@@ -118,6 +118,8 @@ class ElementCoreShrinker {
     }
   }
 
+  // Returns the operations on the elements in `kept`, and all reads with the other elements removed
+  // from their results. The work counts against the step budget.
   std::vector<Operation> project(const std::vector<Operation>& operations, const ValueTable& kept) {
     constexpr std::size_t elements_a_step = 4;
     std::vector<Operation> left;

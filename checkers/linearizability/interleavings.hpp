@@ -15,8 +15,9 @@
 
 namespace faultrig {
 
-// `predecessors[i]` lists the operations that come before operation i, by their index in the
-// history. `linearizability` checks each candidate.
+// Returns a linearizability checker that also enforces an explicit partial order. `predecessors[i]`
+// lists the operations that come before operation i, by their index in the history.
+// `linearizability` checks each candidate.
 std::unique_ptr<Checker> make_interleavings_checker(
     std::unique_ptr<Checker> linearizability, std::vector<std::vector<std::size_t>> predecessors);
 

@@ -42,6 +42,7 @@ class SlotCursor {
   explicit SlotCursor(const SlotLayout& layout) : layout_(layout), current_(layout.first_in_slot) {}
 
   std::size_t at() const { return at_; }  // in layout.by_completion
+  // Returns whether every completed operation has been placed in the linearization.
   bool is_done() const { return at_ == layout_.by_completion.size(); }
   // Returns the unplaced operation that completes first. Requires !is_done().
   std::uint32_t due() const { return layout_.by_completion[at_]; }
@@ -75,6 +76,7 @@ class SlotCursor {
 
  private:
   static std::uint64_t bit_of(std::uint32_t slot) { return std::uint64_t{1} << (slot % 64); }
+  // Returns whether the slot's bit is set in `placed`.
   static bool is_in(std::uint32_t slot, const std::uint64_t* placed) {
     return (placed[slot / 64] & bit_of(slot)) != 0;
   }

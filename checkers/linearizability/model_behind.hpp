@@ -58,6 +58,7 @@ class ModelAdapter final : public AnyModel {
       return model_.step(state, unpacked(command));
     }
   }
+  // Returns whether the model's transitions depend on when an operation was invoked.
   bool cares_when() const override {
     if constexpr (requires { model_.cares_when(); }) {
       return model_.cares_when();
@@ -70,9 +71,11 @@ class ModelAdapter final : public AnyModel {
     return model_.is_blind(unpacked(command));
   }
   bool remembers_only_last_write() const override { return model_.remembers_only_last_write(); }
+  // Returns the only state in which the command is legal; nullopt if the model names none.
   std::optional<ModelState> observed(const Command& command) const override {
     return model_.observed(unpacked(command));
   }
+  // Returns the state after a mutation if that is always the same, and nullopt otherwise.
   std::optional<ModelState> written(const Command& command) const override {
     return model_.written(unpacked(command));
   }
@@ -85,6 +88,7 @@ class ModelAdapter final : public AnyModel {
   std::string describe(ModelState state) const override { return model_.describe(state); }
   std::size_t bytes() const override { return model_.bytes(); }
 
+  // For a cas that reported a mismatch, returns the one state in which it is impossible.
   std::optional<ModelState> excluded(const Command& command) const override {
     if constexpr (requires { model_.excluded(unpacked(command)); }) {
       return model_.excluded(unpacked(command));
@@ -92,6 +96,7 @@ class ModelAdapter final : public AnyModel {
       return std::nullopt;
     }
   }
+  // For an append to a register, returns the interned number of the suffix.
   std::optional<ModelState> appended(const Command& command) const override {
     if constexpr (requires { model_.appended(unpacked(command)); }) {
       return model_.appended(unpacked(command));
@@ -107,6 +112,7 @@ class ModelAdapter final : public AnyModel {
       return nil;
     }
   }
+  // Returns a message about responses that could be checked only in part, or an empty string.
   std::string complaint() const override {
     if constexpr (requires { model_.complaint(); }) {
       return model_.complaint();
@@ -191,6 +197,7 @@ class ModelAdapter final : public AnyModel {
   static constexpr bool is_collection = collection_kind<M> != CollectionKind::none;
   static_assert(std::is_trivially_copyable_v<Own> && sizeof(Own) <= sizeof(Command));
 
+  // Restores the model's own command from the machine words that `packed` made of it.
   static Own unpacked(const Command& words) {
     Own command;
     std::memcpy(&command, &words, sizeof(Own));
@@ -200,7 +207,7 @@ class ModelAdapter final : public AnyModel {
   M model_;
 };
 
-// The ModelMaker for M.
+// Creates an M behind the AnyModel interface. `name` is passed on only if M takes one.
 template <Model M>
 std::unique_ptr<AnyModel> make_model(const std::string& name, const Value& initial) {
   if constexpr (std::is_constructible_v<M, const std::string&, const Value&>) {

@@ -62,6 +62,8 @@ class ObservationGraph {
     std::uint32_t first;
     std::uint32_t other;
   };
+  // Sorts the mutations by completion. Returns for each prefix the one that was invoked last, and
+  // the last invoked among those that wrote a different value.
   std::vector<Latest> latest_of(std::vector<std::uint32_t> mutations) const;
   // Returns the last-invoked mutation in `latest` that completed before the observer began and
   // wrote a value other than the one it saw.
@@ -70,7 +72,9 @@ class ObservationGraph {
   // Returns at most `limit` possible writers of what the observer saw: the certain ones and then
   // the unknown ones, each with the latest invocation first.
   std::vector<std::uint32_t> possible_authors(std::uint32_t observer, std::size_t limit) const;
-  // For an observer without a possible writer, returns one that was too early or too late, if any.
+  // For a read that no write explains, returns a write of its value that was already overwritten,
+  // or else one that began too late. Returns a sentinel if there is none or it read the initial
+  // value.
   std::uint32_t surely_not_author(std::uint32_t observer) const;
   // Returns every mutation that may be the last before the observer.
   std::vector<std::uint32_t> possible_predecessors(std::uint32_t observer) const;
@@ -79,6 +83,7 @@ class ObservationGraph {
   // Returns an observer that no write explains, with its value's writer and the overwriter if they
   // exist; empty for any other operation.
   std::vector<std::uint32_t> contradiction_of(std::uint32_t observer) const;
+  // Returns these operations plus, transitively, the writes that they may have observed, ascending.
   std::vector<std::uint32_t> closure_of(std::vector<std::uint32_t> numbers) const;
 
   std::span<const Sighting> sightings_;

@@ -74,7 +74,9 @@ class OrderRepair {
   };
 
   std::uint64_t random_below(std::uint64_t bound);
+  // Returns the time of the operation's invocation, in the finer scale of moments.
   Moment begin_of(std::uint32_t interval) const;
+  // Returns the time of the operation's completion as a moment. Its outcome must be known.
   Moment end_of(std::uint32_t interval) const;
   // Returns the index of the part's first entry at or after `moment`.
   static std::size_t first_at(const Part& part, Moment moment);
@@ -87,14 +89,17 @@ class OrderRepair {
   void check_read(std::uint32_t access, std::uint32_t found);
   // Calls `check_read` on the entries from `index` through the next write after it.
   void recheck_reads(const Part& part, std::size_t index);
+  // Moves the operation's linearization point to `to`, and updates which reads are wrong.
   void move(std::uint32_t interval, Moment to);
 
   // Merges into `changes_` how the access's cost varies over the range, and returns its cost at
   // `from`.
   std::int64_t add_changes(std::uint32_t access, Moment from, Moment until);
+  // Returns the linearization point in the range that minimizes the weight of wrong reads, and its
+  // cost, without moving the operation. Ties are random; the cost is `never` if no point is free.
   Choice best_moment(std::uint32_t interval, Moment from, Moment until);
-  // Moves the interval to its cheapest moment; an unknown one stays, moves near `reader` or is
-  // dropped.
+  // Moves the operation to its cheapest linearization point. One with an unknown outcome may only
+  // stay, move to where the operation `reader` can see it, or be left out.
   void improve(std::uint32_t interval, std::uint32_t reader);
   // Picks a random unknown write of the reader's part that began in time, as an access; or `none`.
   std::uint32_t some_unknown_write(const Access& reader);
@@ -103,11 +108,15 @@ class OrderRepair {
   std::uint32_t some_writer(std::uint32_t read);
   // Picks a random access, to any part, of an operation near this access in its part.
   std::uint32_t neighbour_of(std::uint32_t access);
+  // Escapes a local minimum: gives the completed operations near this one random linearization
+  // points, and resets the weights of the nearby reads.
   void randomize_around(std::uint32_t interval);
   // Makes one attempt to fix a wrong read, and raises its weight if that fails.
   void repair(std::uint32_t read);
 
   std::size_t bytes() const;
+  // Builds the result. If `end` is `linearizable`, verifies the order against the model, and
+  // returns nullopt if the model rejects it.
   std::optional<SearchResult> finish(SearchEnd end);
 
   AnyModel& model_;

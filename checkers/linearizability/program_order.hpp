@@ -87,6 +87,7 @@ class ProgramOrderSearch {
     std::size_t next = 0;
   };
 
+  // Groups the operations of all objects by process, each group in order of invocation.
   static std::vector<Program> programs_of(const std::vector<Object>& objects) {
     std::map<ProcessId, Program> programs;
     for (std::size_t i = 0; i < objects.size(); ++i) {
@@ -104,10 +105,12 @@ class ProgramOrderSearch {
     return result;
   }
 
-  // After the first word, each word holds two numbers: first the positions, then the states.
+  // Returns a 32-bit entry of the current configuration. The processes' positions come first, and
+  // then the objects' states.
   std::uint32_t get(std::size_t index) const {
     return static_cast<std::uint32_t>(words_[1 + index / 2] >> (index % 2 * 32));
   }
+  // Overwrites an entry of the current configuration: a process's position or an object's state.
   void set(std::size_t index, std::uint32_t value) {
     std::uint64_t& word = words_[1 + index / 2];
     const std::size_t shift = index % 2 * 32;
@@ -116,6 +119,7 @@ class ProgramOrderSearch {
   ModelState state(std::size_t object) const { return get(programs_.size() + object); }
   void set_state(std::size_t object, ModelState state) { set(programs_.size() + object, state); }
 
+  // Returns the process's first operation that is not ordered yet, or nullptr if it has none left.
   const Step* next_of(std::size_t process) const {
     const std::uint32_t at = get(process);
     return at < programs_[process].size() ? &programs_[process][at] : nullptr;
@@ -125,12 +129,14 @@ class ProgramOrderSearch {
     ++steps_;
     return objects_[step.object].model->step(state(step.object), step.interval->command);
   }
+  // Applies the process's next operation, which must be legal, and advances the process past it.
   void place(std::size_t process) {
     const Step& step = *next_of(process);
     set_state(step.object, *after(step));
     set(process, get(process) + 1);
     left_ -= step.interval->is_certain() ? 1 : 0;
   }
+  // Advances every process past its next read-only operations, for as long as they are legal.
   void place_pure_operations() {
     for (bool again = true; again;) {
       again = false;
@@ -159,6 +165,7 @@ class ProgramOrderSearch {
               });
     frames_.push_back(std::move(frame));
   }
+  // Backtracks to the configuration that was saved in `frame`.
   void restore(const Frame& frame) {
     words_ = frame.words;
     left_ = frame.left;
@@ -171,7 +178,7 @@ class ProgramOrderSearch {
     result.bytes = bytes();
     return result;
   }
-  // A frame keeps a configuration and at most a candidate for each process.
+  // Estimates the memory of the visited set, the search stack and the models.
   std::size_t bytes() const {
     const std::size_t frame = sizeof(Frame) + words_.size() * 8 + programs_.size() * 4;
     return seen_.peak_bytes() + frames_.size() * frame + model_bytes_;

@@ -35,6 +35,7 @@
 
 namespace faultrig {
 
+// Checks whether a FIFO queue's history is linearizable, by searching over its dequeues only.
 // Returns nullopt if the model is not a FIFO queue, or if there are too many combinations of
 // unknown dequeues and values that they might have taken.
 std::optional<Decision> decide_queue_by_dequeues(const AnyModel& model,

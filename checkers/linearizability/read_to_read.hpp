@@ -62,9 +62,13 @@ class ReadToReadSearch {
     auto operator<=>(const Waiting&) const = default;
   };
 
+  // Restores the node's saved configuration as the current one.
   void go_to(std::uint32_t node);
-  // Collects the reads and transfers that the next link may use, and sets `deadline_`.
+  // Collects the reads and transfers that may be linearized up to the next read, and sets
+  // `deadline_` to the earliest completion of a remaining read. There must be such a read.
   void find_open();
+  // Adds to `transfers_` the last few unused indeterminate transfers that began by `deadline_`. If
+  // there are more, it records that the search is no longer exhaustive.
   void add_unknown_transfers();
   // Truncates `transfers_` to `most`, lowering `horizon_`. Returns true if none was dropped.
   bool keep_first_transfers(std::size_t most);
@@ -80,14 +84,21 @@ class ReadToReadSearch {
   void wait(std::size_t layer, const Waiting& waiting);
   // Places the transfers and then the read, and queues the resulting configuration if it is new.
   void link(const Waiting& from, std::uint32_t transfers, std::uint32_t read);
-  // Links the sets of transfers that lead from the balances with the hash `sum` to an open read.
+  // Finds the sets of transfers that lead from the balances with the hash `sum` to the result of a
+  // read that may come next, and queues a successor of `from` for each that is worth trying.
   void link_all(const Waiting& from, std::uint64_t sum);
+  // Queues the node's successors, each of which adds some transfers and one read. If it considered
+  // only some of the transfers, it may queue the node again to try more.
   void expand(const Waiting& from);
   // Backs up to an earlier layer. Returns false once no layer has a node left.
   bool backtrack();
 
+  // Returns the linearization prefix that leads to the node, as indices of intervals. It overwrites
+  // the current configuration.
   std::vector<std::uint32_t> order_of(std::uint32_t node);
   std::size_t bytes() const;
+  // Builds the result. Returns nullopt if it would prove nothing: the search found no order but
+  // skipped some choices, or the model rejects the order that it found.
   std::optional<SearchResult> finish(SearchEnd end);
 
   AnyModel& model_;

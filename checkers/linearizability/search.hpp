@@ -68,7 +68,9 @@ class Search {
     std::int32_t score;
   };
 
+  // Returns the operation with this index among those that completed with ok.
   const Interval& certain(std::uint32_t number) const { return intervals_[certain_[number]]; }
+  // Returns whether the current linearization includes every operation that completed with ok.
   bool is_done() const { return cursor_.is_done(); }
   // Returns the earliest completion of an unplaced operation.
   std::int64_t deadline() const { return certain(cursor_.due()).completed_at; }
@@ -82,46 +84,65 @@ class Search {
   }
   // Returns whether an equal operation that ends earlier is tried instead of this one.
   bool has_better_twin(std::uint32_t number);
-  // Returns the entry of `first_to_end_` for this operation's command.
+  // Returns the entry that names the first to complete among the candidates with the same command
+  // as this operation. The entry may be `none`.
   std::uint32_t& first_like(std::uint32_t number) {
     return first_to_end_[kinds_.of[certain_[number]]];
   }
   // Returns the next unknown operation of a group if it may come next, or `none`.
   std::uint32_t open_of(std::uint32_t group) const;
 
+  // Stores the longest list that any read returned in `longest_read_`, for pruning.
   void find_longest_read();
   // Returns the state after the interval without placing it; nullopt if it is illegal or pruned.
   std::optional<ModelState> step(const Interval& interval);
+  // Appends an ok operation to the current linearization, and makes `after` the model's state.
   void place(std::uint32_t number, ModelState after);
+  // Appends to the linearization every read-only operation that may come next and is legal, until
+  // none is left.
   void place_pure_operations();
+  // Restores the node's saved configuration and score as the current ones.
   void go_to(std::uint32_t node);
 
+  // Marks a state as needed by an operation that may come next, so that indeterminate operations
+  // which produce it are tried.
   void want(ModelState state);
   // Marks the states that some open operation needs; an unknown one is tried only to reach those.
   void note_wanted();
+  // Returns whether some operation that may come next could need this state (see `note_wanted`).
   bool is_wanted(ModelState state) const {
     return any_wanted_ || (state < wanted_.size() && wanted_[state] == wanted_stamp_);
   }
+  // Records in `first_to_end_`, for each distinct command, the ok operation that completes first
+  // among those that may come next.
   void find_first_to_end();
+  // Fills `candidates_` with the legal mutations that are worth trying next, and their next states.
   void collect_candidates();
-  // Places the candidate and the pure operations that then fit. `choice` is the penalty if it is
-  // not due.
+  // Appends the candidate to the linearization, and then the reads that become legal. The score
+  // drops by `choice` unless the candidate is the remaining operation that completes first.
   void apply(const Candidate& candidate, std::int32_t choice);
   // Returns whether an open read can no longer be satisfied (search_pruning.hpp).
   bool is_hopeless();
+  // Marks the indeterminate operations whose pending window has closed as used, without applying
+  // them, so that they never take effect on this branch.
   void skip_expired_unknown();
   // Queues the current configuration as a child of `parent`, unless it is visited or a dead end.
   void enter(std::uint32_t parent);
+  // Queues the node's successors: one for each operation worth trying next and, in a bank, one for
+  // each suggested set of transfers.
   void expand(std::uint32_t node);
   // Queues a child for each set of transfers that `transfer_hints_` suggests for an open read.
   void go_to_reads(std::uint32_t node, std::int32_t choice);
-  // Returns false, without undoing the earlier transfers, if the model rejects one.
+  // Appends the transfers to the linearization. Returns false, without undoing the earlier
+  // transfers, if the model rejects one.
   bool place_transfers(const TransferHints::TransferSet& way, std::int32_t choice);
 
+  // Returns the linearization prefix that leads to the node, as indices of intervals.
   std::vector<std::uint32_t> order_of(std::uint32_t node) const;
   // Charges steps for other work than the model's: scanning for candidates and building states.
   void count_work();
   std::size_t bytes() const;
+  // Builds the result, with the linearization or else the prefix that got furthest.
   SearchResult finish(SearchEnd end);
 
   AnyModel& model_;

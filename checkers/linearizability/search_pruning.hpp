@@ -87,6 +87,7 @@ class ReachableSums {
   struct Range {
     std::int64_t down = 0;
     std::int64_t up = 0;
+    // Adds a negative amount to the lower bound, and any other to the upper bound.
     void add(std::int64_t amount) { (amount < 0 ? down : up) += amount; }
   };
   struct Effect {
@@ -111,6 +112,7 @@ struct SumWeights {
   std::vector<std::uint64_t> of;  // for each interval, the hash of what it adds or read
 };
 
+// Computes linear hashes of a bank's initial balances, and of what each operation adds or reads.
 // Returns nullopt unless the object consists of several sums. With only one, too many sets of
 // additions lead to the same value.
 std::optional<SumWeights> sum_weights(const AnyModel& model, std::span<const Interval> intervals);
@@ -166,6 +168,7 @@ class TransferHints {
     std::uint32_t first;
     std::uint32_t second;
   };
+  // Returns the sets of one or two candidate transfers whose hashes add up to `sum`.
   std::span<const Pair> pairs_with(std::uint64_t sum) const;
 
   std::vector<std::uint64_t> weight_of_;    // for each interval, the hash of what it adds or read

@@ -34,6 +34,7 @@ struct SearchLimits {
 // How a search ended. `impossible` means not linearizable, and the last three prove nothing.
 enum class SearchEnd { linearizable, impossible, steps_spent, memory_spent, stopped };
 
+// Returns whether the search proved the history linearizable or not, and did not give up.
 constexpr bool is_decision(SearchEnd end) {
   return end == SearchEnd::linearizable || end == SearchEnd::impossible;
 }
@@ -57,6 +58,7 @@ struct Interval {
   const Operation* operation;
   std::int64_t invoked_at;
   std::int64_t completed_at;  // Operation::never when unknown
+  // Returns whether the operation completed with ok, and so is not indeterminate.
   bool is_certain() const { return completed_at != Operation::never; }
 };
 

@@ -45,7 +45,10 @@ struct StackHistory {
   std::vector<std::size_t> largest_counters(std::uint32_t counted_values) const;
 
  private:
+  // Adds an indeterminate operation to its group in `unknown`: the pops, or its value's pushes.
   void add_unknown(const CollectionOperation& operation, std::uint32_t number);
+  // Computes for each pop the latest invocation among the pops of the same value that complete
+  // before it, and stores that in `earlier_pops`.
   void note_earlier_pops(std::span<const Interval> intervals);
 };
 

@@ -110,12 +110,15 @@ class StackSearch {
     std::int32_t score = 0;
   };
 
+  // Returns the operation with this index among those that completed with ok.
   const Interval& certain(std::uint32_t number) const {
     return intervals_[history_.certain[number]];
   }
   // Returns the earliest completion of an unplaced operation.
   std::int64_t deadline() const { return certain(cursor_.due()).completed_at; }
+  // Returns the index in `elements_` of the current top of the stack; `bottom` if it is empty.
   std::uint32_t top() const { return static_cast<std::uint32_t>(words_[0]); }
+  // Stores the top element, together with the cursor's position, in the current configuration.
   void set_top(std::uint32_t element) { words_[0] = ((cursor_.at() + 1) << 32) | element; }
   std::uint32_t top_of(std::uint32_t configuration) const {
     return static_cast<std::uint32_t>(*seen_.at(configuration));
@@ -139,13 +142,15 @@ class StackSearch {
   std::size_t counter_of_taken(std::uint32_t value) const {
     return history_.unknown.size() + value;
   }
+  // Returns the value of one of the current configuration's counters of indeterminate operations.
   std::int64_t count(std::size_t counter) const {
     return static_cast<std::int64_t>(counters_.get(words_.data() + counter_words_, counter));
   }
   std::uint64_t* counters() { return words_.data() + counter_words_; }
   // Returns whether the last operation placed was an unknown pop.
   bool is_popping() const { return count(counters_.fields.size() - 1) != 0; }
-  // Returns the entry of `first_to_end_` for this operation's kind and value.
+  // Returns the entry that names the first to complete among the candidates with this operation's
+  // kind (push or pop) and value.
   std::uint32_t& first_like(std::uint32_t number) {
     const StackHistory::Action& action = history_.actions[number];
     return first_to_end_[2 * action.value + (action.kind == Kind::pop ? 1 : 0)];
@@ -153,10 +158,15 @@ class StackSearch {
 
   // Creates the elements for the bottom sentinel and the initial contents.
   void fill(std::span<const std::uint32_t> initial);
+  // Restores a saved configuration and its score as the current ones.
   void go_to(std::uint32_t configuration);
   // Updates the cursor and score for a certain operation, but neither the stack nor `placed_`.
   void place(std::uint32_t number);
+  // Appends to the linearization every pop that found the stack empty and may come next. The stack
+  // must be empty.
   void place_empty_pops();
+  // Returns whether a pop that may come next can take the top element: an indeterminate pop, or one
+  // that returned its value.
   bool can_pop_top();
   // Places any possible empty pops, and queues the configuration unless it is visited or a dead
   // end.
@@ -177,12 +187,16 @@ class StackSearch {
   void pop(std::uint32_t from, std::uint32_t number);
   // Applies the pop `exit`, and queues the configuration whose top is the link's lower element.
   void leave(const Exit& exit, std::uint32_t link);
-  // If the pop `number` is due, places an unknown push of its value and then the pop.
+  // Queues the successor of `from` in which the pop `number` takes its value from an indeterminate
+  // push just before it. Does nothing unless there is such a push and the pop is next to complete.
   void pop_unknown_push(std::uint32_t from, std::uint32_t number);
+  // Queues the configuration's successors, by trying the pushes and pops that may come next.
   void expand(std::uint32_t configuration);
 
+  // Returns a linearization prefix that leads to the configuration, as indices of intervals.
   std::vector<std::uint32_t> order_of(std::uint32_t configuration) const;
   std::size_t bytes() const;
+  // Builds the result, with the linearization or else the prefix that got furthest.
   SearchResult finish(SearchEnd end);
 
   std::span<const Interval> intervals_;

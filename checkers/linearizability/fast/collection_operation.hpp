@@ -62,9 +62,12 @@ struct FastVerdict {
   std::vector<std::uint32_t> order = {};
 };
 
-// These construct the three kinds of result. Implemented in fast_verdict.cpp.
+// Returns a verdict that the algorithm cannot decide this history.
 FastVerdict not_applicable(std::string_view reason);
+// Returns a "not linearizable" verdict for the anomaly `pattern`, with the operations at
+// `positions` as its counterexample.
 FastVerdict contradicted(std::string_view pattern, std::vector<std::uint32_t> positions);
+// Returns a "linearizable" verdict, with `order` as its linearization.
 FastVerdict linearizable_as(std::vector<std::uint32_t> order);
 
 }  // namespace faultrig

@@ -64,6 +64,8 @@ class GrowingReads {
   std::vector<std::uint32_t> in_stages(std::span<const std::uint32_t> stage) const;
   // Returns the first pair in `order` that contradicts real time, if any.
   std::optional<Inversion> inversion(std::span<const std::uint32_t> order) const;
+  // Builds the "not linearizable" verdict for two operations whose required order contradicts real
+  // time. The counterexample includes the read or insertion that forces that order.
   FastVerdict refute(Inversion inversion, std::span<const std::uint32_t> stage,
                      std::span<const std::uint32_t> seen_by) const;
 

@@ -98,6 +98,8 @@ class CertainCover {
 
   // Returns the maximal covered ranges, ascending.
   std::span<const Range> ranges() const { return ranges_; }
+  // Returns the first gap between events in `within` at which the collection may be empty, or
+  // nullopt if some value is certainly present in each.
   std::optional<std::uint32_t> first_uncovered(Range within) const;
   // Returns the fewest lives that cover `range`, in order of insertion. The range must be covered.
   std::vector<ValueLife> chain(Range range) const;
@@ -114,7 +116,8 @@ struct EmptyGaps {
   std::vector<std::uint32_t> gaps;  // parallel to ValueLives::empties
   std::optional<FastVerdict> contradiction;
 };
-// Chooses the gap in which each empty removal takes effect.
+// Chooses a linearization point (a gap between events) for each removal that found the collection
+// empty. The result holds a violation if the collection cannot have been empty during one.
 EmptyGaps place_empties(const ValueLives& lives, const CertainCover& cover);
 
 }  // namespace faultrig

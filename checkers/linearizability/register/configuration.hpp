@@ -43,6 +43,7 @@ class SlotSet {
     for (std::size_t i = 0; i < Words; ++i) any |= words_[i] & other.words_[i];
     return any != 0;
   }
+  // Returns whether this is a subset of `other`.
   bool is_within(const SlotSet& other) const {
     std::uint64_t outside = 0;
     for (std::size_t i = 0; i < Words; ++i) outside |= words_[i] & ~other.words_[i];
@@ -94,10 +95,12 @@ class UnknownUses {
   // Number 0 stands for "none used".
   UnknownUses() : counts_(1), totals_(1, 0), successors_(1) {}
 
+  // Returns how many indeterminate mutations of `group` are used in the interned counts `uses`.
   std::uint32_t count(std::uint32_t uses, std::uint32_t group) const {
     const std::vector<std::uint32_t>& counts = counts_[uses];
     return group < counts.size() ? counts[group] : 0;
   }
+  // Returns how many indeterminate mutations of all groups are used in the interned counts `uses`.
   std::uint32_t total(std::uint32_t uses) const { return totals_[uses]; }
   // Returns the number that stands for `uses` plus one more use of `group`.
   std::uint32_t after_use_of(std::uint32_t group, std::uint32_t uses);
@@ -169,6 +172,8 @@ class Antichain {
  private:
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
 
+  // Returns whether `a` can continue in every way that `b` can, so that `b` may be dropped. If only
+  // the totals of indeterminate mutations are compared, it may guess, and sets `has_guessed_`.
   bool dominates(const Configuration<Words>& a, const Configuration<Words>& b) {
     if (!a.needed.is_within(b.needed) || !b.usable.is_within(a.usable)) return false;
     if (a.uses == b.uses) return true;
@@ -177,6 +182,7 @@ class Antichain {
     has_guessed_ = has_guessed_ || !uses_->is_at_most(a.uses, b.uses);
     return true;
   }
+  // Returns the configurations with this state, creating an empty list if there is none.
   std::vector<Configuration<Words>>& bucket_for(ModelState state) {
     if (state >= bucket_of_.size()) bucket_of_.resize(state + 1, none);
     if (bucket_of_[state] == none) {

@@ -112,6 +112,7 @@ class Frontier {
     byte_limit_ = bytes;
     stop_ = std::move(stop);
   }
+  // Returns whether the search gave up, because it exceeded its budget or was asked to stop.
   bool is_spent() const { return is_spent_; }
   std::size_t bytes() const {
     return (current_.capacity() + worklist_.capacity() + 2 * most_ + visited_.size()) *
@@ -128,33 +129,52 @@ class Frontier {
   bool is_over() const {
     return steps() > step_limit_ || bytes() > byte_limit_ || stop_.stop_requested();
   }
+  // Marks the reads in flight for which this mutation is the last possible writer.
   void note_starving(const RegisterOperation& maker);
+  // Returns whether an operation in flight would observe this value right after it is written.
   bool can_be_seen(const Place& from, ModelState value) const;
+  // Returns whether an append in flight can extend this value towards one that is observed.
   bool can_grow(const Place& from, ModelState value) const;
+  // Collects the values that the operations in flight and the next reads observe.
   void note_next_looks();
   // Returns whether this value is a prefix of one that is read soon enough: before a future read of
   // something else completes, which forces a write.
   bool is_of_use(ModelState value) const {
     return foresight_->growing->is_prefix_of_any(value, next_looks_);
   }
+  // Returns whether the register has appends.
   bool is_growing() const { return foresight_ != nullptr && foresight_->growing != nullptr; }
   ModelState state_after(ModelState state, RegisterOperation::Kind kind, ModelState desired) const {
     const bool is_append = kind == RegisterOperation::Kind::append;
     return is_append ? foresight_->growing->after(state, desired) : desired;
   }
+  // Returns false if no current or future operation reads the write's value. The write may then
+  // stay absorbed. If it is still needed, another write absorbs it or Goal::has_a_place places it.
   bool is_worth_placing(const Place& from, const RegisterOperation& write) const;
+  // Removes from `needed` the reads that the new state satisfies and the mutations that it absorbs.
   void settle(Place& place, bool after_write) const;
   // Extends the worklist until the slot's operation meets `goal`, collecting the results in
   // `next_`. A beam uses unknown mutations only as a last resort.
   void reach(Goal goal, std::uint32_t slot);
+  // Tries the possible next mutations on every configuration in the worklist, including those that
+  // this adds, until none is left or the budget is spent.
   void extend_worklist();
+  // Generates the successors of `from` that linearize a pending write next, one for each value.
   void place_writes(const Place& from);
+  // Generates the successors of `from` that linearize a pending cas of its current value next.
   void place_cas(const Place& from);
+  // Generates the successors of `from` that linearize a pending append next.
   void place_appends(const Place& from);
+  // Places the first to complete of several mutations that have the same effect.
   void place_one_of(const Place& from, const Slots& equal);
+  // Generates the successor of `from` that linearizes the acknowledged mutation in `slot` next. It
+  // is kept only if it meets the current goal, or some operation can observe it (`is_seen`).
   void place_certain(const Place& from, std::uint32_t slot, bool is_seen);
+  // Generates the successor of `from` that linearizes the group's next indeterminate mutation, if
+  // one may be used. It is kept only if it meets the current goal or can be observed (`is_seen`).
   void place_unknown(const Place& from, std::uint32_t group, bool is_seen);
-  // Passes `place` to `arrive` if it `reaches` the goal, or else queues it if its value `is_seen`.
+  // Records that operation `number` leads from `from` to the configuration `place`. That goes to
+  // the next frontier if it `reaches` the goal, or else to the worklist if its value `is_seen`.
   void offer(const Place& from, Place place, std::uint32_t number, bool reaches, bool is_seen);
   // Adds the configuration to `next_`. Returns false if it is dead or dominated.
   bool arrive(Place place);
@@ -162,6 +182,7 @@ class Frontier {
   bool can_come_to(const Place& place, ModelState state) const;
   // Returns whether the configuration needs a read that nothing can satisfy any more.
   bool is_dead(const Place& place) const;
+  // Keeps the most promising configurations: those with few needed and many usable operations.
   void cut_to_beam();
 
   Fidelity fidelity_;
@@ -216,7 +237,6 @@ template <std::size_t Words>
   return slot;
 }
 
-// Marks the reads in flight for which this mutation is the last possible writer.
 template <std::size_t Words>
 void Frontier<Words>::note_starving(const RegisterOperation& maker) {
   if (maker.is_append()) {
@@ -269,7 +289,6 @@ template <std::size_t Words>
   return true;
 }
 
-// Returns whether an operation in flight would observe this value right after it is written.
 template <std::size_t Words>
 bool Frontier<Words>::can_be_seen(const Place& from, ModelState value) const {
   return from.needed.meets(in_flight_.lookers(value)) ||
@@ -277,7 +296,6 @@ bool Frontier<Words>::can_be_seen(const Place& from, ModelState value) const {
          !in_flight_.unknown_cas_from(value).empty() || (is_growing() && can_grow(from, value));
 }
 
-// Returns whether an append in flight can extend this value towards one that is observed.
 template <std::size_t Words>
 [[gnu::noinline]] bool Frontier<Words>::can_grow(const Place& from, ModelState value) const {
   if (value == RegisterOperation::lost) return false;
@@ -295,8 +313,6 @@ template <std::size_t Words>
   return can;
 }
 
-// Returns false if no current or future operation reads the write's value. The write may then stay
-// absorbed. If it is still needed, another write absorbs it or Goal::has_a_place places it.
 template <std::size_t Words>
 bool Frontier<Words>::is_worth_placing(const Place& from, const RegisterOperation& write) const {
   if (foresight_ == nullptr || foresight_->has_mismatches) return true;
@@ -304,7 +320,6 @@ bool Frontier<Words>::is_worth_placing(const Place& from, const RegisterOperatio
   return can_be_seen(from, write.desired) || foresight_->last_look[write.desired] > now_;
 }
 
-// Removes from `needed` the reads that the new state satisfies and the mutations that it absorbs.
 template <std::size_t Words>
 void Frontier<Words>::settle(Place& place, bool after_write) const {
   place.needed = place.needed - in_flight_.content_in(place.state);
@@ -378,7 +393,6 @@ bool Frontier<Words>::is_dead(const Place& place) const {
   return dead;
 }
 
-// Keeps the most promising configurations: those with few needed and many usable operations.
 template <std::size_t Words>
 [[gnu::noinline]] void Frontier<Words>::cut_to_beam() {
   was_cut_ = true;
@@ -398,7 +412,6 @@ std::uint32_t Frontier<Words>::best_trail() const {
   return best == current_.end() ? 0 : best->trail;
 }
 
-// Collects the values that the operations in flight and the next reads observe.
 template <std::size_t Words>
 [[gnu::noinline]] void Frontier<Words>::note_next_looks() {
   next_looks_.clear();
@@ -470,7 +483,6 @@ template <std::size_t Words>
   }
 }
 
-// Places the first to complete of several mutations that have the same effect.
 template <std::size_t Words>
 void Frontier<Words>::place_one_of(const Place& from, const Slots& equal) {
   const std::uint32_t first = in_flight_.first_to_complete(equal);

@@ -29,6 +29,8 @@ class GrowingValues {
 
   // Registers a value that an operation observed. Requires `can_hold(value)`.
   void add_seen(const Value& value) { texts_.push_back(encode(value)); }
+  // Sorts and deduplicates the observed values, and creates the first states. Call it after the
+  // last `add_seen` and before any state is looked up.
   void sort_seen();
   // Interns an appended value and returns its suffix number.
   std::uint32_t suffix_of(const Value& appended);
@@ -65,7 +67,10 @@ class GrowingValues {
   };
   // Interns a list item, and returns its number as four raw bytes.
   std::string item_of(const Value& value);
+  // Returns the value as bytes that can be compared by prefix: a letter for its type, and then the
+  // string or the interned list items. Nil is empty.
   std::string encode(const Value& value);
+  // Returns the encoded bytes of the value that the state stands for.
   std::string_view text_of(ModelState state) const {
     const Prefix& beginning = states_[state];
     return std::string_view(texts_[beginning.from]).substr(0, beginning.length);

@@ -36,6 +36,7 @@ class InFlight {
     numbers_.reserve(Slots::capacity);
   }
 
+  // Returns whether a slot is free for another operation with a known outcome.
   bool has_room() const { return !free_.empty() || operations_.size() < Slots::capacity; }
   // Adds a certain operation and returns its slot. Requires `has_room()`.
   std::uint32_t add(std::uint32_t number, const RegisterOperation& operation) {
@@ -82,6 +83,7 @@ class InFlight {
   }
 
   const RegisterOperation& operation(std::uint32_t slot) const { return operations_[slot]; }
+  // Returns the operation number that was passed to `add` for this slot.
   std::uint32_t number(std::uint32_t slot) const { return numbers_[slot]; }
   const UnknownGroup& group(std::uint32_t group) const { return groups_[group]; }
 
@@ -105,6 +107,7 @@ class InFlight {
     return suffix < by_suffix_.size() ? by_suffix_[suffix] : Slots{};
   }
   Slots writes_of(ModelState state) const { return knows(state) ? states_[state].writes : Slots{}; }
+  // Returns the acknowledged cas operations in flight that expect this state and change it.
   Slots cas_from(ModelState state) const {
     return knows(state) ? states_[state].cas_from : Slots{};
   }
@@ -114,15 +117,18 @@ class InFlight {
   }
   // Returns the values of the certain writes in flight.
   const std::vector<ModelState>& written_values() const { return written_values_; }
+  // Returns whether any indeterminate mutation has been invoked so far.
   bool has_unknown() const { return !groups_.empty(); }
+  // Returns the indices of the groups of indeterminate appends.
   const std::vector<std::uint32_t>& unknown_appends() const { return unknown_appends_; }
   const std::vector<UnknownGroup>& groups() const { return groups_; }
-  // These return the groups of unknown writes, of unknown cas that expect a state, and of either
-  // kind that produce a state.
+  // Returns the indices of the groups of indeterminate writes.
   const std::vector<std::uint32_t>& unknown_writes() const { return unknown_writes_; }
+  // Returns the indices of the groups of indeterminate cas operations that expect this state.
   const std::vector<std::uint32_t>& unknown_cas_from(ModelState state) const {
     return knows(state) ? states_[state].unknown_cas_from : no_groups_;
   }
+  // Returns the indices of the groups of indeterminate writes and cas that produce this state.
   const std::vector<std::uint32_t>& unknown_makers_of(ModelState state) const {
     return knows(state) ? states_[state].unknown_makers : no_groups_;
   }
@@ -154,11 +160,13 @@ class InFlight {
     std::vector<std::uint32_t> unknown_makers;
   };
 
+  // Returns whether `states_` is large enough to have an entry for this state.
   bool knows(ModelState state) const { return state < states_.size(); }
   // Grows `states_`, if necessary, to have an entry for this state.
   void states_for(ModelState state) {
     if (!knows(state)) add_states(state);
   }
+  // Enlarges `states_`, to at least twice its size, so that it has an entry for this state.
   [[gnu::noinline]] void add_states(ModelState state) {
     states_.resize(std::max<std::size_t>({state + 1, states_.size() * 2, 8}));
   }
@@ -187,6 +195,8 @@ class InFlight {
       apply(states_[operation.desired].cas_to);
     }
   }
+  // Adds `change` (1 or -1) to the number of writes of this value in flight, and updates
+  // `written_values_`.
   void note_write(ModelState value, int change) {
     int& count = states_[value].writes_in_flight;
     count += change;

@@ -33,8 +33,10 @@ struct RegisterOperation {
   std::int64_t invoked_at = 0;    // an event index; distinct and ascending within a history
   std::int64_t completed_at = 0;  // Operation::never when unknown
 
+  // Returns whether the operation completed with ok, and so is not indeterminate.
   bool is_certain() const { return completed_at != Operation::never; }
-  // A cas from a value to itself does not count; see `is_look`.
+  // Returns whether it is a successful cas that changes the value. A cas from a value to itself
+  // counts as a read; see `is_look`.
   bool is_cas() const { return kind == Kind::cas && expected != desired; }
   bool is_append() const { return kind == Kind::append; }
   // Returns whether it mutates without reading, and so is legal in every state.

@@ -24,9 +24,10 @@ struct RegisterVerdict {
   std::string_view procedure;  // "frontier search, beam of 16" ...
 };
 
-// Runs the rounds. Returns nullopt if more operations overlap than a frontier has slots. The
-// operations must be in order of invocation, with distinct event indices and no unknown reads.
-// `growing` defines the states of a register with appends.
+// Checks whether a register's history is linearizable, by increasingly thorough frontier searches.
+// Returns nullopt if more operations overlap than a frontier has slots. The operations must be in
+// order of invocation, with distinct event indices and no unknown reads. `growing` defines the
+// states of a register with appends.
 std::optional<RegisterVerdict> search_register(std::span<const RegisterOperation> operations,
                                                ModelState initial, const SearchLimits& limits,
                                                GrowingValues* growing = nullptr,

@@ -25,6 +25,7 @@ struct PlacedMutation {
 class Trail {
  public:
   std::uint32_t size() const { return static_cast<std::uint32_t>(steps_.size()); }
+  // Appends a step after the step `parent`: mutation `number` takes effect just before event `at`.
   void add(std::uint32_t parent, std::uint32_t number, std::int64_t at) {
     steps_.push_back({at, parent, number});
   }
