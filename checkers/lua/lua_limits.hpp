@@ -26,13 +26,15 @@ class LuaLimits {
 
   // Creates a Lua state under these limits, which must outlive it. Throws std::bad_alloc.
   lua_State* new_state();
+  // Returns the limits of a Lua state, which must come from `new_state`.
   static LuaLimits& of(lua_State* lua);
   // Makes the `string` and `table` libraries and `pcall` of the state observe the limits.
   static void meter_libraries(lua_State* lua);
 
-  // These must enclose each call of the script. Outside of a call nothing is limited, as Lua could
-  // not recover.
+  // Resets the step budget and the last error, and starts to enforce the limits. Call it before
+  // each call of the script.
   void begin_call();
+  // Stops enforcing the limits. Outside of a call nothing is limited, as Lua could not recover.
   void end_call();
   // Returns why the last call was stopped; nullptr if it was not.
   const char* exceeded() const { return exceeded_; }
@@ -53,6 +55,8 @@ class LuaLimits {
   int line = 0;  // the line of the script at which the last error happened
 
  private:
+  // Allocates, resizes or frees a block for Lua (lua_Alloc), counts the bytes, and numbers new
+  // tables. During a call, it returns nullptr if growing would exceed the limits.
   static void* allocate(void* limits, void* block, std::size_t before, std::size_t wanted);
   // The instruction hook, which charges for the instructions since its last call.
   static void count(lua_State* lua, lua_Debug* event);
