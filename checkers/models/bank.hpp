@@ -30,14 +30,17 @@ class BankModel : public AccumulatingModel {
   Command compile(const Operation& operation);
   ModelState initial() const { return initial_; }
   std::optional<ModelState> step(ModelState state, const Command& command);
-  // A read that may determine the initial balances changes the state, so it is not pure.
+  // Returns whether the command never changes the state. A read that may determine the initial
+  // balances changes the state, so it is not pure.
   bool is_pure(const Command& command) const {
     return command.kind == Kind::unknown_read || (command.kind == Kind::read && !starts_unknown_);
   }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   // Returns one part for each account, or none if the initial balances are not given.
   ObjectParts parts() const;
+  // Appends to `accesses` what a transfer adds to each of its accounts, or each balance a read saw.
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const;
   std::size_t bytes() const { return bytes_ + transfers_.size() * 80; }
 
@@ -55,10 +58,13 @@ class BankModel : public AccumulatingModel {
     std::int64_t amount;
     auto operator<=>(const Transfer&) const = default;
   };
+  // Drops trailing zero balances and returns the state's number, assigning one if it is new.
   ModelState number_of(State state);
+  // Returns the state with exactly these balances, interning it and any new accounts.
   ModelState state_showing(const Value::Map& balances);
   // Returns the account's entry, padding the state with zeros if necessary.
   static std::int64_t& balance_in(State& state, std::uint32_t account);
+  // Returns the state's nonzero balances as a map by account name.
   Value balances_of(ModelState state) const;
 
   ValueTable accounts_;

@@ -38,7 +38,10 @@ class CollectionModel : public AccumulatingModel {
   Command compile(const Operation& operation);
   ModelState initial() const { return initial_; }
   bool is_pure(const Command& command) const { return command.kind == Kind::saw_empty; }
+  // Returns the interned value that the command inserts or removes; nullopt for a removal that
+  // found nothing or has an unknown outcome.
   std::optional<std::uint32_t> element(const Command& command) const;
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   // Returns the interned numbers of the values in a state.

@@ -25,11 +25,14 @@ class CounterModel : public AccumulatingModel {
   ModelState initial() const { return initial_; }
   std::optional<ModelState> step(ModelState state, const Command& command);
   bool is_pure(const Command& command) const { return command.is_read || command.amount == 0; }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
+  // Returns the counter's value in this state.
   std::int64_t part_in(ModelState state, std::uint32_t) const { return counts_[state]; }
   // Returns a single part, the sum.
   ObjectParts parts() const;
+  // Appends to `accesses` the value that the command read, or the amount that it adds.
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const;
   std::size_t bytes() const { return counts_.size() * 64; }
 

@@ -30,7 +30,9 @@ class KvMapModel {
   }
   bool is_blind(const Command& command) const { return command.kind == Kind::put; }
   bool remembers_only_last_write() const { return !appends_; }
+  // Returns the value that a get or a successful cas must find; nullopt for other commands.
   std::optional<ModelState> observed(const Command& command) const;
+  // Returns the value that a put or a successful cas leaves; nullopt for others, including appends.
   std::optional<ModelState> written(const Command& command) const;
   // For a cas that reported a mismatch, returns the one state in which it is impossible.
   std::optional<ModelState> excluded(const Command& command) const;
@@ -39,12 +41,15 @@ class KvMapModel {
     return command.kind == Kind::append ? std::optional(command.desired) : std::nullopt;
   }
   const Value& value_of(ModelState state) const { return values_.value_of(state); }
+  // Always returns nullopt, since this model is not a collection of independent elements.
   std::optional<std::uint32_t> element(const Command&) const { return std::nullopt; }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   std::size_t bytes() const { return values_.bytes() + appended_.size() * 40; }
 
  private:
+  // Returns the state after appending the interned value `suffix`. Results are cached.
   ModelState append(ModelState state, ModelState suffix);
 
   ValueTable values_;

@@ -28,7 +28,9 @@ class ListModel : public AccumulatingModel {
   ModelState initial() const { return initial_; }
   std::optional<ModelState> step(ModelState state, const Command& command);
   bool is_pure(const Command& command) const { return command.kind == Kind::read; }
+  // Returns the state that a read saw; nullopt for an append.
   std::optional<ModelState> observed(const Command& command) const;
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   // Returns the interned numbers of the values in a state.

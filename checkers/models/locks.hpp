@@ -45,6 +45,7 @@ class MutexModel : public AccumulatingModel {
   ModelState initial() const { return initial_; }
   std::optional<ModelState> step(ModelState state, const Command& command) const;
   bool is_pure(const Command& command) const { return command.call == LockCall::refused; }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   std::size_t bytes() const { return 0; }
@@ -71,6 +72,7 @@ class ReentrantLockModel : public AccumulatingModel {
   ModelState initial() const { return initial_; }
   std::optional<ModelState> step(ModelState state, const Command& command);
   bool is_pure(const Command& command) const { return command.call == LockCall::refused; }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   std::size_t bytes() const { return owners_.bytes() + states_.bytes(); }
@@ -111,6 +113,7 @@ class FencedLockModel : public AccumulatingModel {
   ModelState initial() const { return 0; }
   std::optional<ModelState> step(ModelState state, const Command& command);
   bool is_pure(const Command& command) const { return command.kind == Kind::refused; }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   std::size_t bytes() const { return owners_.bytes() + states_.size() * 96; }
@@ -161,9 +164,11 @@ class SemaphoreModel : public AccumulatingModel {
   explicit SemaphoreModel(const Value& initial);
   Command compile(const Operation& operation);
   ModelState initial() const { return permits_; }
-  // A state is the number of free permits.
+  // Returns the number of free permits after the command, given that `state` are free. Returns
+  // nullopt if it acquires more than are free, or releases more than are held.
   std::optional<ModelState> step(ModelState state, const Command& command) const;
   bool is_pure(const Command& command) const { return command.call == LockCall::refused; }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   std::size_t bytes() const { return 0; }

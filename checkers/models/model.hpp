@@ -65,14 +65,17 @@ struct AccumulatingModel {
     return false;
   }
   bool remembers_only_last_write() const { return false; }
+  // Returns nullopt: by default, a command does not identify the one state in which it is legal.
   template <typename Command>
   std::optional<ModelState> observed(const Command&) const {
     return std::nullopt;
   }
+  // Returns nullopt, since the state after a mutation depends on the state before it.
   template <typename Command>
   std::optional<ModelState> written(const Command&) const {
     return std::nullopt;
   }
+  // Returns nullopt: by default, a command does not concern one element of a collection.
   template <typename Command>
   std::optional<std::uint32_t> element(const Command&) const {
     return std::nullopt;

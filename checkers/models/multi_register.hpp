@@ -32,6 +32,7 @@ class MultiRegisterModel : public AccumulatingModel {
   ModelState initial() const { return initial_; }
   std::optional<ModelState> step(ModelState state, const Command& command);
   bool is_pure(const Command& command) const { return !transactions_[command.transaction].writes; }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   // Returns a message about the responses that do not match their requests, or an empty string if
@@ -39,7 +40,10 @@ class MultiRegisterModel : public AccumulatingModel {
   std::string complaint() const;
   // Returns one part for each interned number; only those of keys are ever accessed.
   ObjectParts parts() const;
+  // Appends to `accesses`, for each key of the transaction, the value that it read before writing
+  // and the last one that it wrote. Inconsistent reads get a value that nothing writes.
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const;
+  // Returns the interned value that the register with the interned key `part` holds in this state.
   std::int64_t part_in(ModelState state, std::uint32_t part) const {
     return value_in(states_.content(state), part);
   }
@@ -56,9 +60,12 @@ class MultiRegisterModel : public AccumulatingModel {
     std::vector<Access> accesses;
     bool writes;
   };
+  // Parses a transaction into reads and writes of interned keys and values. Reads are left out
+  // unless an ok response matches the request. Throws ModelMismatch if the request is malformed.
   std::vector<Access> accesses_of(const Operation& operation);
   // Returns whether an ok response lists the request's steps. Records a mismatch for `complaint`.
   bool is_answered(const Operation& operation, const Value& request);
+  // Returns the key's interned value in a sequence of keys and values; that of nil if it is absent.
   std::uint32_t value_in(const SequenceTable::Sequence& registers, std::uint32_t key) const;
 
   ValueTable values_;     // interns both keys and values; nil is number 0

@@ -40,11 +40,15 @@ class CasRegisterModel {
   }
   bool is_blind(const Command& command) const { return command.kind == Kind::write; }
   bool remembers_only_last_write() const { return true; }
+  // Returns the value that a read or a successful cas must find; nullopt for other commands.
   std::optional<ModelState> observed(const Command& command) const;
+  // Returns the value that a write or a successful cas leaves; nullopt for other commands.
   std::optional<ModelState> written(const Command& command) const;
   // For a cas that reported a mismatch, returns the one state in which it is impossible.
   std::optional<ModelState> excluded(const Command& command) const;
+  // Always returns nullopt, since this model is not a collection of independent elements.
   std::optional<std::uint32_t> element(const Command&) const { return std::nullopt; }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   std::size_t bytes() const { return values_.bytes(); }

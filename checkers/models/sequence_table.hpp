@@ -18,6 +18,7 @@ class SequenceTable {
  public:
   using Sequence = std::vector<std::uint32_t>;
 
+  // Returns the sequence's state number, and assigns the next one if the sequence is new.
   ModelState number_of(Sequence content);
   const Sequence& content(ModelState state) const { return *contents_[state]; }
 

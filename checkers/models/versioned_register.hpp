@@ -40,6 +40,7 @@ class VersionedRegisterModel : public AccumulatingModel {
   ModelState initial() const { return 0; }
   std::optional<ModelState> step(ModelState state, const Command& command);
   bool is_pure(const Command& command) const { return !access_of(command).written; }
+  // Returns a message that explains why `step` rejects the command in this state.
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   std::size_t bytes() const { return values_.bytes() + (states_.size() + accesses_.size()) * 128; }
@@ -51,7 +52,11 @@ class VersionedRegisterModel : public AccumulatingModel {
  private:
   using State = std::pair<std::int64_t, ModelState>;  // version and value
 
+  // Returns the version and value that a read must find; one that is not ok requires nothing.
+  // Throws ModelMismatch for a malformed result.
   Access read_access(const Operation& operation);
+  // Returns what a write, cas or put must find, and the value that it writes, if any. Throws
+  // ModelMismatch for a malformed argument or result.
   Access update_access(const Operation& operation);
   ModelState number_of(const State& state);
 
