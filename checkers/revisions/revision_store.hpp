@@ -51,12 +51,14 @@ class RevisionStore {
   // States that differ only in values that no client saw have one fingerprint.
   RevisionStore(const RevisionHistory& history, std::vector<bool> is_value_seen);
 
-  // Runs the request, whose changes get `revision` and are appended to `changes`. The response is
-  // compared if there is one. After a mismatch the caller must undo.
+  // Applies the request, whose changes get `revision` and are appended to `changes`. Returns how
+  // the recorded request or response contradicts the model, or nullopt. After a mismatch the caller
+  // must undo.
   std::optional<Mismatch> run(const Request& request, Revision revision,
                               std::vector<KeyChange>& changes);
 
   const StoredValue* find(KeyId key) const;
+  // Returns whether a client saw the stored revision and, where recorded, its value and version.
   static bool matches(const KeyValue& seen, const StoredValue& stored);
   // These format a value for messages: `3 (revision 7, version 2)`, or `nothing`.
   std::string describe(const KeyValue& seen) const;
@@ -74,9 +76,14 @@ class RevisionStore {
     std::int64_t revoked_lease = 0;  // if not 0, the entry is about this lease and no key
   };
 
+  // Applies one put or delete, appending to `changes`, or checks one range read. Returns how the
+  // step contradicts the model, or nullopt if it does not.
   std::optional<Mismatch> run_step(const Step& step, const Request& request, Revision revision,
                                    std::vector<KeyChange>& changes);
+  // Returns the first difference between a range read's result and the store, or nullopt if none.
   std::optional<Mismatch> compare_range(const Step& step) const;
+  // Deletes the keys of the lease that the request revokes, and appends that to `changes`. If the
+  // lease is never granted again, later puts that use it become mismatches.
   void revoke(const Request& request, std::vector<KeyChange>& changes);
   // Sets or deletes a key, and records that in the undo log and in `changes`.
   void change(KeyId key, const std::optional<StoredValue>& after, std::vector<KeyChange>& changes);
