@@ -167,8 +167,11 @@ class RuleJudge {
     bool is_subject, is_other;
   };
 
+  // Registers the rule under the name of each event that it mentions, in `concerned_`.
   void index_rule(std::size_t rule);
   std::string format_time(Time at) const;
+  // Checks the event against one rule that mentions it, after that rule's deferred checks that are
+  // due. Does nothing once the rule is violated.
   void take(const NodeEvent& event, const RuleUse& concerned);
   // Returns the name of the ordered stream that the event is in; empty if all events are ordered.
   std::string log_of(const NodeEvent& event) const;
@@ -189,6 +192,7 @@ class RuleJudge {
   void check_after(RuleState& followed, const NodeEvent& event);
   // Checks an event of a `one`, `grows` or `never_falls` rule against the earlier ones.
   void compare(RuleState& followed, const NodeEvent& event);
+  // Records that two events together violate the rule, with a headline and a description of each.
   void report_conflict(RuleState& followed, const Occurrence& before, const Occurrence& now);
   // Records that the node logged a prerequisite of an `after` rule, under the current keys.
   void note_other(RuleState& followed, const NodeEvent& event);
@@ -202,26 +206,39 @@ class RuleJudge {
   std::string why_not_checked(const RuleState& followed) const;
   // Returns the nodes whose logs have gaps, or unreadable events of Rule::others.
   std::set<std::string> incomplete_logs(const RuleState& followed) const;
-  // Reports a violation that rests on the absence of an event. It is certain only if all logs are
-  // complete.
+  // Reports a violation that rests on the absence of an event. If some log is incomplete, it
+  // records `what` as a reason why the rule is unchecked instead.
   void report_absence(RuleState& followed, const Occurrence& event, std::string what);
   // Describes the quorum that an `after` rule lacks; empty if the nodes in `heard` suffice.
   std::string missing_quorum(const Rule& rule, const Occurrence& event,
                              const std::set<std::string>& heard) const;
+  // Reports a violation of an `after` rule if too few nodes logged the event that must precede
+  // `waiting`. If incomplete logs could explain that, the rule counts as unchecked instead.
   void check_prerequisites(RuleState& followed, const PendingEvent& waiting);
   // Checks the `after` events in `just_now` once time has moved past them.
   void check_deferred(RuleState& followed, Time now);
 
-  // These check `then` rules.
+  // Records that an event of a `then` rule awaits its follow-up, unless another node's log already
+  // has a timely one.
   void note_trigger(RuleState& followed, const NodeEvent& event);
+  // Removes the waiting triggers of a `then` rule that this event follows in time, and keeps its
+  // time if other triggers may need it.
   void note_follow_up(RuleState& followed, const NodeEvent& event);
+  // Returns the time of the first follow-up after the deadline of a trigger at `asked`, if any.
   std::optional<Time> first_late_follow_up(const Rule& rule, const Exchange& exchange,
                                            Time asked) const;
+  // Reports the earliest trigger of a `then` rule whose follow-up was overdue by `end`, the end of
+  // the run. If logs were incomplete or read late, the rule counts as unchecked instead.
   void check_deadlines(RuleState& followed, Time end);
 
-  // These check `reaches` and `never_passes` rules.
+  // Records an event of a `reaches` rule. Reports a violation if a constrained event (`is_subject`)
+  // has a lower value than one of Rule::others that comes earlier by the rule's `order` field.
   void check_reaches(RuleState& followed, const NodeEvent& event, bool is_subject);
+  // Records an event of a `never_passes` rule: it raises the limit or, if `is_subject`, waits to be
+  // compared with it. If events are ordered, it first checks one that waits from an earlier time.
   void check_never_passes(RuleState& followed, const NodeEvent& event, bool is_subject);
+  // Removes the waiting event of a `never_passes` rule, and reports it if no event of Rule::others
+  // has reached its value.
   void check_ceiling(RuleState& followed, Ceiling& ceiling);
 
   // Records a violation in `broken_`, after which the rule is no longer checked.

@@ -33,9 +33,11 @@ class RuleScript {
  public:
   // `is_live` and `nodes` are passed to the script in `run`.
   RuleScript(const ScriptFile& file, bool is_live, std::size_t nodes);
-  // These call the script's rule number `rule` with an event, or at the end of the run. They return
-  // the violation, or an empty string, and throw ScriptError.
+  // Calls the script's rule number `rule` with an event. Returns the violation, or an empty string.
+  // Throws ScriptError.
   std::string check_event(std::size_t rule, const NodeEvent& event);
+  // Runs the rule's check for the end of the run. Returns the violation, or an empty string. Throws
+  // ScriptError.
   std::string finish(std::size_t rule, Time end);
 
  private:
