@@ -17,9 +17,10 @@
 
 namespace faultrig {
 
-// Gives each absent row of these queries a version, or makes it an open read or a miss. `history`
-// was read from `history.plain_operations`. Cost: linear in the absent rows, and in the versions of
-// a key for each predicate that misses it.
+// Determines which version each query saw of the rows that it did not return. If several fit, the
+// read goes to `history.open_reads`, and if none does, to `history.misses`. `history` was read from
+// `history.plain_operations`. Cost: linear in the absent rows, and in the versions of a key for
+// each predicate that misses it.
 void resolve_absent_rows(TransactionHistory& history, std::span<const PlainQuery> queries,
                          bool starts_as_nil);
 

@@ -46,6 +46,8 @@ class DependencyPathSearch {
     std::uint32_t distance;
   };
 
+  // Returns the path that the last search took from `from` to `last`, ending with the edge `by`
+  // that leaves `last`.
   DependencyPath trace_path(std::uint32_t from, std::uint32_t last, Dependency by) const;
 
   const DependencyGraph& graph_;

@@ -52,7 +52,9 @@ class EventGraph {
            splits(rule);
   }
 
+  // Returns the event at which the transaction reads. Except at snapshot levels, it is the commit.
   std::uint32_t snapshot_of(std::uint32_t node) const { return splits_ ? node * 2 : node; }
+  // Returns the event at which the transaction commits.
   std::uint32_t commit_of(std::uint32_t node) const { return splits_ ? node * 2 + 1 : node; }
   // Returns the event of this transaction before which an earlier writer of the same key must
   // commit.
@@ -61,7 +63,7 @@ class EventGraph {
   }
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(after_begin_.size()) - 1; }
-  // These return the direct successors and predecessors of an event.
+  // Returns the direct successors of an event.
   std::span<const std::uint32_t> successors(std::uint32_t event) const {
     return {after_.data() + after_begin_[event], after_begin_[event + 1] - after_begin_[event]};
   }

@@ -50,6 +50,7 @@ class IncrementalTopologicalOrder {
   // Returns the distinct owners of the other edges on the cycle, after `add` has returned false.
   std::span<const std::uint32_t> owners_on_cycle() const { return owners_; }
 
+  // Returns the number of added edges that are still present, for a later `undo_to`.
   std::size_t added() const { return edges_.size(); }
   // Removes the most recent edges until `count` added ones remain.
   void undo_to(std::size_t count);
@@ -74,6 +75,8 @@ class IncrementalTopologicalOrder {
   void search_backward(std::uint32_t from, std::uint32_t lowest, std::uint64_t& steps);
   // Moves the events of `back_` before those of `ahead_`, reusing their positions.
   void reorder();
+  // Sets `owners_` to the distinct tags of the added edges on a cycle: `owner`, and those on the
+  // forward search's path to `visit`.
   void collect_owners(std::uint32_t visit, std::uint32_t owner);
 
   const EventGraph& certain_;

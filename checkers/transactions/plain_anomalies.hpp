@@ -46,6 +46,7 @@ struct PlainFinding {
 struct PlainFindings {
   std::vector<PlainFinding> first;    // the first finding of each kind, in order of kinds
   std::vector<std::uint64_t> counts;  // the total for each entry of `first`
+  // Counts the finding, and stores it only if it is the first of its kind of anomaly.
   void add(const PlainFinding& finding);
 };
 

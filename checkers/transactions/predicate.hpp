@@ -19,7 +19,7 @@ struct RowPredicate {
   Value operand = {};        // the value or the remainder
   std::int64_t modulus = 0;  // positive for Kind::remainder
 
-  // Nil and deleted_row() never match.
+  // Returns whether the row's value satisfies the predicate. Nil and deleted_row() never match.
   bool matches(const Value& row) const;
 };
 

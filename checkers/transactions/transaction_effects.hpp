@@ -40,6 +40,7 @@ class VersionReaders {
  public:
   VersionReaders(const TransactionHistory& history, const TransactionEffects& effects);
 
+  // Returns the committed transactions that read this version, in order of invocation.
   std::span<const std::uint32_t> of(std::uint32_t version) const {
     return {readers_.data() + begin_[version], begin_[version + 1] - begin_[version]};
   }

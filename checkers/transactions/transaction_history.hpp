@@ -137,6 +137,8 @@ struct TransactionHistory {
     return {accesses.data() + accesses_begin[transaction],
             accesses_begin[transaction + 1] - accesses_begin[transaction]};
   }
+  // Returns the key's versions whose order is known: those of a list's longest read, or a
+  // register's first version, if any. It is valid only if `has_order(key)`.
   std::span<const std::uint32_t> order_of(std::uint32_t key) const {
     return {order.data() + keys[key].order_begin, keys[key].order_end - keys[key].order_begin};
   }
@@ -177,8 +179,9 @@ bool has_non_transactions(std::span<const Operation> operations);
 // its clients and a nemesis can explain.
 bool looks_like_excerpt(std::span<const Operation> operations);
 
-// Sets `is_committed`, and `is_last` of each version. `also_read` holds the versions that were read
-// in lists that fit no order.
+// Marks as committed the ok transactions and the indeterminate ones whose writes were read, and
+// flags each transaction's final write to a key. `also_read` holds the versions that were read in
+// lists that fit no order.
 void mark_committed(TransactionHistory& history, std::span<const std::uint32_t> also_read);
 
 // Converts operations to a TransactionHistory. `initial` is nil or a map of the keys' initial

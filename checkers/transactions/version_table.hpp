@@ -20,6 +20,7 @@ class KeyNumbers {
 
  private:
   static constexpr std::size_t max_small = std::size_t{1} << 22;
+  // Returns the entry that holds the key's number plus 1, creating it as 0 if the key is new.
   std::uint32_t& slot_for(const Value& name);
 
   std::vector<std::uint32_t> small_;  // for each small integer key, its number plus 1, or 0
