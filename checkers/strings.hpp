@@ -62,7 +62,7 @@ inline std::vector<std::string_view> words(std::string_view text,
   return parts;
 }
 
-// Changes only ASCII letters, whatever the locale.
+// Returns the text with its ASCII letters in lower case, whatever the locale.
 inline std::string lower_case(std::string_view text) {
   std::string lower(text);
   for (char& letter : lower) {
@@ -71,7 +71,7 @@ inline std::string lower_case(std::string_view text) {
   return lower;
 }
 
-// `from` must not be empty.
+// Returns the text with every `from`, which must not be empty, replaced by `to`.
 inline std::string replace_all(std::string_view text, std::string_view from, std::string_view to) {
   std::string result;
   for (std::size_t at = text.find(from); at != std::string_view::npos; at = text.find(from)) {
