@@ -88,6 +88,8 @@ class AgentCaller {
   // Waits for the response to that request. Throws EnvironmentError if the agent refuses or is
   // lost.
   AgentMessage finish();
+  // Sends a request to the agent, waits, and returns its response. Throws EnvironmentError if the
+  // agent refuses or is lost.
   AgentMessage ask(AgentMessage request, std::chrono::milliseconds timeout = usual_patience) {
     begin(std::move(request), timeout);
     return finish();
@@ -111,6 +113,8 @@ class AgentCaller {
   void greet(AgentStream& stream);
   // Forwards the requests of `begin` and polls between them, until shutdown or a reset.
   Parting serve(AgentStream& stream);
+  // Writes a request to the stream and returns the response, which may be a refusal. Throws
+  // EnvironmentError if none arrives within `timeout`.
   AgentMessage exchange(AgentStream& stream, const AgentMessage& request,
                         std::chrono::milliseconds timeout);
   // Polls until the local copies of the followed files are up to date, and updates `status_`.
@@ -121,6 +125,8 @@ class AgentCaller {
   //
   // Sends `power_off`. Returns the agent's refusal, or nothing if the host has gone down.
   std::optional<AgentMessage> refusal_to_reset(AgentStream& stream);
+  // Polls the reset host until it reports a new boot id, and then rewinds the followed files that
+  // have shrunk. Throws EnvironmentError on timeout, or if the run's folder is gone.
   void await_boot();
   // Rewinds the followed files that the reset has truncated.
   void adopt_files(const std::vector<std::int64_t>& sizes);

@@ -57,17 +57,24 @@ class LinkAgent {
   // `agent` returns nullptr while the agent is away.
   explicit LinkAgent(std::function<AgentCaller*()> agent) : agent_(std::move(agent)) {}
 
-  // Both apply a rule, which stays active until it is healed or another one for that link replaces
-  // it.
+  // Applies a cut or packet loss to one link, replacing the previous rule. The rule is also saved,
+  // so that `restore` can send it to a new agent.
   void impose(const LinkRequest& request);
+  // Applies packet faults such as delay to the traffic to one peer, replacing the previous rule.
+  // The rule is also saved, so that `restore` can send it to a new agent.
   void impose(const ShapeRequest& request);
+  // Returns a link's packet counts: those saved from the node's earlier agents, plus those of the
+  // current one if there is one.
   LinkCounters counters(const CountersRequest& request);
-  // `begin` sends a request and `finish` waits for the response, so that several agents can heal or
-  // probe in parallel. The response is empty if the agent is away.
+  // Sends a request without waiting, so that several agents can work in parallel; it sends nothing
+  // if the node has no agent now. A `heal` request also discards the saved rules.
   void begin(AgentMessage request, std::chrono::milliseconds timeout);
+  // Waits for the response to the request that `begin` sent. Returns an empty message if the node
+  // had no agent then.
   AgentMessage finish();
 
-  // Call this before an agent goes away, so that its packet counts are not lost.
+  // Fetches and saves the packet counts of every link that has been queried so far. Call it before
+  // an agent goes away, so that they are not lost.
   void save_counters();
   // Applies the active rules again on the agent's successor.
   void restore(AgentCaller& agent);
@@ -85,7 +92,7 @@ class AgentLinks final : public LinkControl {
   AgentLinks(std::string client, std::string no_jam) : client_(std::move(client)) {
     obstacles.jam = std::move(no_jam);
   }
-  // `agent` must outlive the calls below.
+  // Registers the agent that applies this node's link faults. `agent` must outlive its use here.
   void add(const std::string& node, LinkAgent& agent) { agents_.emplace_back(node, &agent); }
   void add(const std::string& node, AgentCaller& agent) {
     add(node, own_agents_.emplace_back([&agent] { return &agent; }));
@@ -120,7 +127,10 @@ class AgentLinks final : public LinkControl {
   };
   // Throws UsageError if there is no such node.
   LinkAgent& agent(const std::string& node) const;
+  // Returns which agent cuts this link, and how it names the link. That is the receiver's agent, or
+  // the sender's if the receiver is the client.
   CutPlace place_of(const std::string& from, const std::string& to) const;
+  // Returns whether either end of the link is the client host.
   bool has_client(const std::string& from, const std::string& to) const {
     return from == client_ || to == client_;
   }

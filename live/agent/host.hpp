@@ -27,17 +27,23 @@ class AgentHost {
   void undo();
 
  private:
-  // Does the work of `handle`, but throws on errors.
+  // Executes a request and returns its response. Unlike `handle`, it throws on errors.
   AgentMessage answer(const AgentMessage& request);
   // Describes this host, and tests which faults it supports.
   HelloAnswer hello();
+  // Prepares this host for the run: the node's hosts file, clock faults, the packet filter and any
+  // systemd units. The result says which faults are unsupported, and why.
   SetUpAnswer set_up(const SetUpRequest& request);
   // Prepares clock faults, if `is_to_lie` asks for them. Returns why they are unsupported, or an
   // empty string.
   std::string set_up_clock(const std::vector<std::string>& other_boots, bool is_to_lie);
+  // Starts the node's program and any systemd units, and creates its data folder if it is missing.
   void start(const StartRequest& request);
-  void tell(const StartRequest& request);  // starts the program for a membership change
-  AgentMessage told();                     // returns that program's status and last line
+  // Starts the program that asks the tested system to add or remove this node, without waiting.
+  void tell(const StartRequest& request);
+  // Returns the state of the program that requests a membership change, how it ended, and its last
+  // line of output. It does not wait for the program.
+  AgentMessage told();
   // Returns notes for the report about the node's clock or its systemd units.
   std::vector<std::string> remarks() const;
   // Returns the node's status and the new parts of the requested files.
@@ -45,7 +51,10 @@ class AgentHost {
   void make_durable();  // syncs the file system of the run's folder
   // Reboots the host without syncing its disks. Throws EnvironmentError if that is not allowed.
   [[noreturn]] void power_off();
+  // Applies a clock fault to the node's own clock. If the kernel's clock is in use for faults, the
+  // offset and any drift that it supports are applied to the whole host instead.
   void set_clock(const ClockSetting& setting);
+  // Returns the node's offset from the true time, summed over the kernel's clock and its own.
   std::chrono::nanoseconds clock_offset();
 
   AgentPlace place_;

@@ -25,6 +25,7 @@ class ClockCalls {
   virtual ~ClockCalls() = default;
   virtual std::chrono::nanoseconds read(clockid_t clock) = 0;
   virtual int set_wall_clock(std::chrono::nanoseconds time) = 0;
+  // Reads or changes the clock's rate, as adjtimex(2) does. Returns 0 or an errno.
   virtual int adjust(timex& request) = 0;
 };
 ClockCalls& kernel_clock_calls();
@@ -41,7 +42,8 @@ class HostClock {
   static constexpr std::int64_t farthest_ppm = 99'000;  // the kernel allows a drift of at most 10 %
 
   HostClock(ClockState& state, ClockCalls& calls) : state_(state), calls_(calls) {}
-  // Throws EnvironmentError.
+  // Sets the kernel's wall clock to the true time plus the setting's offset, and applies its drift.
+  // Throws EnvironmentError if the drift is too large or the kernel refuses.
   void set(const ClockSetting& setting);
   // Returns the wall clock's offset from the true time.
   std::chrono::nanoseconds offset();
@@ -49,8 +51,10 @@ class HostClock {
   void restore();
 
  private:
+  // Returns what the wall clock would show without our faults. Requires a call of `remember`.
   std::chrono::nanoseconds true_time();
-  void remember();  // fills in `state_` before the first change
+  // Saves the clock's original time and rate for `restore`, unless they are saved already.
+  void remember();
   ClockState& state_;
   ClockCalls& calls_;
 };

@@ -16,11 +16,14 @@ namespace faultrig::live {
 // Runs a test program in its own namespaces. `clock` is as in NodeProgram. Throws EnvironmentError.
 void run_probe_program(SpawnServer& server, int clock = -1);
 
-// Checks that a program can be given a per-node clock.
+// Tests whether a program can be given a per-node clock. Returns why not, or an empty string if it
+// works.
 std::string node_clock_obstacle(SpawnServer& server);
-// Checks that a node can be given its own uptime.
+// Tests whether a node can be given its own uptime. Returns why not, or an empty string if it
+// works.
 std::string boot_time_obstacle();
 // Checks that we may adjust the kernel's wall clock, by setting its rate to the current value.
+// Returns why not, or an empty string if it works.
 std::string kernel_clock_obstacle();
 
 // The evidence of whether a host has its kernel to itself. Only then may we set the clock of a
@@ -41,7 +44,8 @@ KernelFacts kernel_facts();
 // are the boot ids of the control host and the run's other hosts.
 std::string shared_kernel(const KernelFacts& facts, const std::vector<std::string>& others);
 
-// Checks that the host may be reset, and that data synced below `folder` would survive.
+// Checks that the host may be reset, and that data synced below `folder` would survive. Returns the
+// obstacle, or an empty string if there is none.
 std::string reset_obstacle(const KernelFacts& facts, const std::vector<std::string>& others,
                            bool is_disposable, const std::filesystem::path& folder);
 // Reboots the host as a power failure would, with sysrq(4) `b` or reboot(2), neither of which syncs

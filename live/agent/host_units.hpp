@@ -29,11 +29,16 @@ class HostUnits {
   // if both the agent and its watcher are killed.
   void take_over();
 
-  // These behave like the methods of Cluster.
+  // Asks systemd to start the units, without waiting for them. Does nothing if all are running.
   void start();
+  // Sends SIGKILL to the units and stops them, so that systemd does not restart them. Waits for
+  // their processes to exit, and returns how many did.
   int kill();
+  // Sends SIGSTOP to the units' processes, and returns how many stopped.
   int pause();
+  // Sends SIGCONT to the units' processes, and returns how many resumed.
   int resume();
+  // Returns the state that we last put the node in, or `exited` if a unit has ended by itself.
   NodeStatus status();
   // Returns a note for the report about each unit that restarted without a fault.
   std::vector<std::string> remarks(const std::string& node) const;

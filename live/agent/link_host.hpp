@@ -17,6 +17,7 @@ class LinkHost {
   // Creates the nftables table. Returns why packet faults are unsupported, or an empty string if
   // they work. Throws EnvironmentError.
   std::string set_up(const FilterPlan& plan, ShaperTrial trial);
+  // Updates the addresses of the peers and clients. Active faults and counters carry over.
   void readdress(const FilterPlan& plan) { filter().readdress(plan); }
   // Executes a `link`, `shape`, `counters`, `heal` or `probe` request. `node` is our node's name,
   // which a probe uses. Throws EnvironmentError.
@@ -27,6 +28,8 @@ class LinkHost {
  private:
   PacketFilter& filter();  // throws EnvironmentError unless `set_up` has created it
   void set_link(const LinkRequest& request);
+  // Replaces the packet faults, such as delay and corruption, on the traffic to one peer. Throws
+  // EnvironmentError if netem is unavailable.
   void shape(const ShapeRequest& request);
   AgentMessage counters(const CountersRequest& request);
 

@@ -26,8 +26,9 @@ class NftRule {
   NftRule(const std::string& table, const std::string& chain);
   // Matches packets of this transport protocol, such as IPPROTO_TCP.
   NftRule& protocol(std::uint8_t number);
-  // These match if the IP or transport header has `value` at `offset`, in network byte order.
+  // Matches packets whose IP header has `value` at `offset`, in network byte order.
   NftRule& network_header(std::uint32_t offset, std::span<const std::byte> value);
+  // Matches packets whose transport header has `value` at `offset`, in network byte order.
   NftRule& transport_header(std::uint32_t offset, std::span<const std::byte> value);
   // Matches each packet independently with probability `share`.
   NftRule& chance(Ratio share);
@@ -41,8 +42,9 @@ class NftRule {
   NftRule& accept();
   NftRule& drop();
   NftRule& jump(const std::string& chain);
-  NftRule& reset_connection();  // TCP only
-  NftRule& say_unreachable();   // rejects the packet with an ICMP error
+  // Adds an action that rejects the packet with a TCP reset. The rule must match only TCP.
+  NftRule& reset_connection();
+  NftRule& say_unreachable();  // rejects the packet with an ICMP error
 
  private:
   friend class NftBatch;
@@ -53,6 +55,7 @@ class NftRule {
   void load(std::uint32_t base, std::uint32_t offset, std::size_t size);
   // Adds a condition that compares register 1 with `value`, by default with NFT_CMP_EQ.
   void compare(std::span<const std::byte> value, std::uint32_t how = 0);
+  // Adds an expression that loads the constant `value` into register 1.
   void fill_register(std::uint32_t value);
   // Adds an action such as NF_DROP. `chain` is the target of a jump, and otherwise empty.
   NftRule& verdict(std::int32_t code, const std::string& chain);
@@ -65,6 +68,8 @@ enum class NftHook : std::uint32_t { input = 1, output = 3 };  // NF_INET_LOCAL_
 
 class NftBatch {
  public:
+  // Queues the creation of a table. The kernel deletes an `owned` table when the socket that
+  // created it closes.
   void add_table(const std::string& table, bool owned);
   void delete_table(const std::string& table);
   void add_base_chain(const std::string& table, const std::string& chain, NftHook hook);

@@ -87,6 +87,8 @@ class PacketFilter {
  private:
   // Replaces all rules of a chain in one transaction.
   void change(const std::string& chain, std::vector<NftRule> rules);
+  // Returns the name of the chain for packets from or to a peer or client, such as "from_n2".
+  // Throws std::logic_error if there is no such chain.
   std::string chain_of(FilterSide side, const std::string& name) const;
   // Returns the rules for `chain` that implement `block`, with counters named after `link`.
   std::vector<NftRule> blocking(const std::string& chain, const std::string& link,

@@ -14,9 +14,9 @@
 
 namespace faultrig::live {
 
-// Returns when the stream ends, when it has been silent for a lease, or when `goes_on` returns
-// false. Both ends send a record at least once a second. SIGPIPE must be blocked or ignored.
-// Throws EnvironmentError.
+// Forwards IP packets in both directions between `port` and the stream `in`/`out`. Returns when the
+// stream ends, when it has been silent for a lease, or when `goes_on` returns false. Both ends send
+// a record at least once a second. SIGPIPE must be blocked or ignored. Throws EnvironmentError.
 void relay_packets(Port& port, AgentReader& reader, int in, int out,
                    const std::function<bool()>& goes_on);
 

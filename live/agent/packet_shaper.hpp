@@ -53,7 +53,10 @@ class PacketShaper {
   };
   // Returns the class id of a peer's queue, which is also the packet priority that selects it.
   std::uint32_t band(const Way& way, Lane lane) const;
+  // Configures one of a peer's netem queues from `rule`. Only the `corrupting` queue corrupts
+  // packets. Throws EnvironmentError.
   void make_lane(const Way& way, Lane lane, const LinkRule& rule);
+  // Deletes one of a peer's netem queues, if it exists.
   void remove_lane(const Way& way, Lane lane);
   std::string table_;
   std::map<std::string, Way> ways_;

@@ -46,7 +46,8 @@ struct PodView {
 
 class PodHost {
  public:
-  // Throws EnvironmentError, also if another run is testing this pod.
+  // Enters the network namespace of the pod with this uid, and claims the pod for this run. Throws
+  // EnvironmentError, also if another run is testing this pod.
   PodHost(const std::string& uid, const std::filesystem::path& logs, std::string table);
   ~PodHost() { undo(); }
   PodHost(const PodHost&) = delete;
@@ -56,11 +57,16 @@ class PodHost {
   AgentMessage answer(const AgentMessage& request);
 
  private:
+  // Applies a new view: which logs to read, where commands run, and the peers' addresses. It
+  // creates the packet filter on first use. The result says why packet faults are unsupported, if
+  // they are.
   SetUpAnswer set_up(const PodView& view);
   // Starts the process that runs the manifest's ready, leader and position commands in the pod.
   void start_commands(const StartRequest& request);
   // Returns the new output of the containers and of those commands, without a node status.
   NewsAnswer news(const NewsRequest& request);
+  // Kills the manifest's commands, heals the pod's network, resumes the pod and removes the agent's
+  // folder.
   void undo();
 
   PodProcesses processes_;

@@ -19,9 +19,13 @@ namespace faultrig::live {
 // Turns the bytes of one log file into whole lines of the container's output.
 class ContainerLogDecoder {
  public:
+  // Consumes the next bytes of the log file, and appends the container's completed lines to
+  // `output`. Anything incomplete is kept for the next call.
   void decode(std::string_view bytes, std::string& output);
 
  private:
+  // Decodes one CRI or Docker JSON record, and appends to `output` the line that it completes, if
+  // any. A malformed record is skipped.
   void decode_record(std::string_view record, std::string& output);
   std::string record_;
   std::string partial_[2];  // the unfinished lines of standard output and standard error
@@ -45,6 +49,8 @@ class PodLogs {
     ContainerLogDecoder decoder;
   };
   std::filesystem::path path_of(const std::string& container, const Log& log) const;
+  // Appends a bounded amount of one container's new lines to `output`. It follows log rotation, and
+  // restarts up to `log.allowed`.
   void read(const std::string& container, Log& log, std::string& output);
 
   std::filesystem::path folder_;

@@ -38,11 +38,13 @@ class PodProcesses {
   // has no process here, or shares the network of its node.
   explicit PodProcesses(std::string uid);
 
-  // These act on all containers, and leave the pod's sandbox alone. `kill` returns the control
-  // groups of each process that it ended, which contain the id of its container.
+  // Kills the processes of all containers, but not the pod's sandbox, and waits for them. Returns
+  // the control groups of each process that ended, which contain the id of its container.
   std::vector<std::string> kill();
-  // A pause ends at the latest when this process exits, however it dies.
+  // Sends SIGSTOP to the processes of all containers, and returns how many stopped. The pause ends
+  // at the latest when this process exits, however it dies.
   int pause() { return signal_until_done(true); }
+  // Sends SIGCONT to the processes of all containers, and returns how many resumed.
   int resume() { return signal_until_done(false); }
   // Returns the PID of the container's oldest process, or 0 if it has none.
   int first_process_of(const std::string& container_id) const;

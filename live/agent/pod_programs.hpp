@@ -19,7 +19,8 @@ inline constexpr const char* agent_pod_folder = "/faultrig";
 inline constexpr const char* agent_pod_program = "/faultrig/faultrig_agent";
 inline constexpr const char* agent_pod_logs = "/var/log/pods";
 
-// Returns the exit code. Throws EnvironmentError.
+// Runs the subcommand that the first argument names (`guard`, `pod`, `gateway` or `enter`), and
+// returns its exit code. Throws EnvironmentError.
 int run_pod_program(const std::vector<std::string>& arguments);
 
 }  // namespace faultrig::live

@@ -99,9 +99,10 @@ std::string to_text(Ratio share);
 // Decodes a ratio. Throws EnvironmentError (EPROTO) for malformed input.
 Ratio ratio_of(const std::string& text);
 
-// These encode and decode the part of a rule that the sender applies (AgentVerb::shape): everything
-// except blocks and loss.
+// Encodes the part of a rule that the sender applies (AgentVerb::shape): everything except blocks
+// and loss.
 std::vector<std::string> link_shape(const LinkRule& rule);
+// Decodes the texts of `link_shape` into a rule, which has no block and no loss.
 LinkRule link_shape_of(const std::vector<std::string>& texts);
 
 std::vector<std::string> to_texts(const LinkCounters& counters);

@@ -49,8 +49,10 @@ class RecordCodec {
   // Maps a rule to the texts of `link_shape` (protocol.hpp).
   void shape(LinkRule& rule);
 
+  // Returns whether all texts of the message have been decoded. It is always false when encoding.
   bool is_at_end() const { return is_reading_ && next_ == message_.texts.size(); }
-  // Throws if some texts have not been read.
+  // Moves the message out of the codec. When decoding, throws EnvironmentError if some texts have
+  // not been read.
   AgentMessage finish();
 
  private:

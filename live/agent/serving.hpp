@@ -19,7 +19,9 @@ enum class Parting { told, gone };
 // response.
 AgentMessage answer_or_refusal(const std::function<AgentMessage()>& answer);
 
-// Runs the loop, with SIGTERM blocked in the calling thread. `answer` must not throw.
+// Reads requests from `in` and writes the results of `answer`, which must not throw, to `out`.
+// Returns whether it was asked to stop or lost the control process, which includes silence for
+// `lease`. SIGTERM is blocked in the calling thread.
 Parting serve_requests(const std::function<AgentMessage(const AgentMessage&)>& answer, int in,
                        int out, std::chrono::milliseconds lease = agent_lease);
 
