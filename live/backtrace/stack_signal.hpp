@@ -5,7 +5,8 @@
 
 namespace faultrig::live {
 
-// Runtimes take their real-time signals from both ends of the range.
+// Returns the signal that makes a thread print its stack. Runtimes take their real-time signals
+// from both ends of the range.
 inline int stack_signal() { return SIGRTMAX - 7; }
 
 // The line that follows the last frame.
