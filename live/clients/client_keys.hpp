@@ -5,13 +5,21 @@
 
 namespace faultrig::declared {
 
-Keys address_keys();  // for every client
+// Returns the schema of the options `port`, `ports` and `hosts`, which every client accepts.
+Keys address_keys();
+// Returns the schema of the option `command`, which names a user's own client program.
 Keys client_program_keys();
-Keys protocol_keys();  // for every built-in client
-Keys tls_keys();       // for every built-in client
-Keys outcome_keys();   // for every built-in client except JSON lines
-Keys user_keys();      // for every built-in client except JSON lines
-// For TLS and every kind of login.
+// Returns the schema of the option `protocol`, which selects a built-in client.
+Keys protocol_keys();
+// Returns the schema of the TLS options, which every built-in client accepts.
+Keys tls_keys();
+// Returns the schema of the options that list which error codes mean a definite failure or an
+// unknown outcome. Every built-in client except JSON lines accepts them.
+Keys outcome_keys();
+// Returns the schema of the user and password options, which every built-in client except JSON
+// lines accepts.
+Keys user_keys();
+// Returns the schema of the options for TLS and for logging in with a password or a token.
 Keys connection_keys();
 
 Keys etcd_keys();
@@ -21,7 +29,7 @@ Keys mysql_keys();
 Keys nats_keys();
 Keys http_keys();
 
-// All of the above in one table.
+// Returns the schema of the whole table [client], with the options of all protocols.
 const Key& client();
 
 }  // namespace faultrig::declared

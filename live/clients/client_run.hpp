@@ -23,7 +23,7 @@ class Transcriber {
   // Shared, because a client that has timed out may still append to a list that nobody reads.
   using Requests = std::shared_ptr<std::vector<SentRequest>>;
 
-  // Nothing is collected until there is a clock.
+  // Turns recording on, with `now` as the source of timestamps.
   void set_clock(std::function<Time()> now) { now_ = std::move(now); }
   bool is_on() const { return now_ != nullptr; }
   Time now() const { return is_on() ? now_() : Time(); }
@@ -32,8 +32,11 @@ class Transcriber {
   void begin(int worker, ProcessId process);
   // The requests of the worker's current operation; never null.
   Requests requests_of(int worker) const;
-  // Records the traffic of clients that use a `ClientConnection`. Binary requests are left out.
+  // Records bytes that the worker sent as a new request, shortened and with secrets masked. Binary
+  // requests are left out.
   void note_written(int worker, std::string_view bytes, const Secrets& secrets);
+  // Appends received bytes to the response of the worker's last recorded request, and stamps it
+  // with the current time.
   void note_read(int worker, std::string_view bytes);
   // Ends that process's operation and returns its requests, as single lines without HTTP headers.
   std::vector<SentRequest> finish(ProcessId process, const Secrets& secrets);
@@ -66,6 +69,8 @@ struct ClientRun {
   bool has_response = false;  // some server has sent some client a byte of its protocol
   std::string likely_cause;   // a hint to print if no server ever responds; may be empty
 
+  // Returns whether a rejected handshake or login would now count as a configuration error, as it
+  // does before the first fault.
   bool suspects_setup() const { return is_setup_suspect && is_setup_suspect(); }
 
   // Reports a rejected handshake or login. Throws EnvironmentError, which stops the run, if the
@@ -75,6 +80,8 @@ struct ClientRun {
     if (!suspects_setup()) return;
     throw EnvironmentError(action, node + ": " + printable(secrets.masked(cause), 400), 0, hint);
   }
+  // Throws EnvironmentError, with a hint to check `keys`, if a rejected login now counts as a
+  // configuration error. Otherwise it does nothing.
   void note_failed_login(const std::string& node, const std::string& cause,
                          const std::string& keys = "`client.user` and `client.password`") const {
     note_rejection("cannot log in to", node, cause, "check " + keys);

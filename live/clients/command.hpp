@@ -29,6 +29,8 @@ struct ClientProgram {
   std::chrono::milliseconds startup_timeout{3'000};
 };
 
+// Returns a factory of clients that each run the user's program as a child process, and exchange
+// JSON lines with it.
 ClientMaker command_client(const ClientSettings& settings, const ClientProgram& program);
 
 }  // namespace faultrig::live

@@ -65,7 +65,8 @@ class ProtocolSession {
   bool may_have_been_sent() const { return may_have_left_; }
   // Returns why a request that timed out had not been sent, such as "not logged in".
   const char* unsent_reason() const { return missing_; }
-  // As NodeClient::server.
+  // Returns the node that the last request actually went to, or an empty string if it was the one
+  // passed to `invoke`.
   const std::string& server() const { return server_; }
 
  protected:
@@ -74,7 +75,8 @@ class ProtocolSession {
   void set_server(std::string node) { server_ = std::move(node); }
   // Sets the reason to report if the request times out before it is sent.
   void set_unsent_reason(const char* what) { missing_ = what; }
-  // Call this before sending the first byte that could make the operation take effect. Throws
+  // Records that the operation may take effect, so a later timeout is `info` and not `fail`. Call
+  // this before sending the first byte that could make the operation take effect. Throws
   // `ConnectionLost` if the request timed out just as an earlier step ended.
   void mark_sent() {
     if (is_abandoned_) throw ConnectionLost("the request was abandoned");

@@ -30,8 +30,8 @@ class CasResponses {
     bool is_alone = false, has_current_value = false;
   };
 
-  // Call this before every write and compare-and-set. If `end` never follows, nothing more is
-  // learned from that key.
+  // Registers a write or compare-and-set that is about to be sent, and returns the handle for
+  // `acknowledges` and `end`. If `end` never follows, nothing more is learned from that key.
   Update begin(const Value& request);
   // Records that the server declined a compare-and-set with an error status, so 2xx means success.
   void note_refusal();

@@ -13,8 +13,8 @@ bool is_error_text(const std::string& text);
 // Matches an envelope such as {"ok": false} or {"status": "error"}, unless `mentions_duplicate`
 // matches too, which is taken to mean that the request had been done before.
 bool reports_failure(const std::string& text);
-// Matches such an envelope if it names an outage. Any other may only mean that a key does not
-// exist.
+// Returns whether the body is a failure envelope, such as {"ok": false}, that names an outage. Any
+// other failure may only mean that a key does not exist.
 bool reports_failed_lookup(const std::string& text);
 // Matches a flag such as {"found": false}, next to which the value is only a placeholder.
 bool reports_no_value(const std::string& text);

@@ -37,8 +37,8 @@ struct HttpResponse {
 // boost::system::system_error, or `ProtocolError` for invalid HTTP or a body above 64 MiB.
 boost::asio::awaitable<HttpResponse> exchange(ClientConnection& wire, const HttpRequest& request);
 
-// The same for a response that does not end: returns what has arrived of its body `duration` after
-// its header, and closes the connection. The body may end anywhere.
+// Sends a request whose response does not end, and returns what has arrived of the body `duration`
+// after the header. It closes the connection, so the body may end anywhere.
 boost::asio::awaitable<HttpResponse> exchange_streamed(ClientConnection& wire,
                                                        const HttpRequest& request,
                                                        std::chrono::milliseconds duration);

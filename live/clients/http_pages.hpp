@@ -27,17 +27,19 @@ Value::List row_ids_in(const std::string& body, const std::string& path);
 // page begins with the last element of the one before.
 class PageJoiner {
  public:
-  // Call this before requesting the first page, and pass the result to `join`.
+  // Returns the version of the pages remembered from earlier reads. Call it before requesting the
+  // first page, and pass the result to `join`.
   std::uint64_t version() const { return version_; }
   // Returns the elements of all pages, without overlaps. `ids` are those of `row_ids_in`, for all
   // pages in order.
   Value::List join(std::vector<Value::List> pages, std::uint64_t version_at_start,
                    const Value::List& ids = {});
-  // Whether to follow the link of an empty page. A page may be empty because a filter follows its
-  // limit, but some lists also link to empty pages for ever. The count spans reads, since each may
-  // time out first.
+  // Counts an empty page, and returns whether its link should still be followed. A filter can leave
+  // a page empty, but some lists link to empty pages for ever. The count spans reads, since each
+  // may time out first.
   bool follows_empty_page() { return ++fruitless_pages_ <= max_fruitless_pages; }
-  // Call this if the page after an empty one had rows, or was the last.
+  // Resets the count of empty pages. Call this if the page after an empty one had rows, or was the
+  // last.
   void note_end_of_empty_pages() { fruitless_pages_ = 0; }
 
  private:

@@ -45,6 +45,8 @@ class HttpTemplate {
   // variables that it uses.
   std::string read_part(const ClientSettings& settings, const std::string& key,
                         std::string_view text);
+  // Adds the headers in the client option `key` to the template, and registers literal credentials
+  // among them as secrets. Throws UsageError for an invalid header.
   void read_headers(const ClientSettings& settings, const std::string& key);
   // Sets the Authorization header from `authorization`, the token, or the user and password.
   void read_login(const ClientSettings& settings);

@@ -9,7 +9,8 @@
 
 namespace faultrig::live {
 
-// With default settings, clients use plain TCP and the port that the network gives for each node.
+// Returns a factory of clients that exchange JSON lines with the nodes. With default settings,
+// clients use plain TCP and the port that the network gives for each node.
 ClientMaker json_lines_client(const ClientSettings& settings);
 
 }  // namespace faultrig::live

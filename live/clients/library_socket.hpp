@@ -28,10 +28,12 @@ class LibrarySocket {
   // Cancels the wait. The connection must not be used afterwards.
   void hang_up();
   bool is_hung_up() const { return is_hung_up_; }
-  // To be called before the library closes the socket; the next wait may be for another connection.
+  // Detaches the socket from the event loop without closing it, and undoes `hang_up`. Call it
+  // before the library closes the socket.
   void release();
 
  private:
+  // Throws boost::system::system_error if `hang_up` has been called or `socket` is negative.
   void expect_open(int socket) const;
   // Registers the socket with the event loop in place of the previous one, without waiting.
   void watch(int socket);

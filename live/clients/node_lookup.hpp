@@ -22,7 +22,7 @@ void read_node_addresses(ClientSettings& settings);
 std::string node_at(const ClientContext& place, const ClientSettings& settings,
                     std::string_view host, std::uint16_t port);
 
-// The same for "host:port" or a URL.
+// Returns the name of the node at "host:port" or a URL, or an empty string if there is none.
 std::string node_at(const ClientContext& place, const ClientSettings& settings,
                     std::string_view url);
 

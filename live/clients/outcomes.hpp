@@ -35,12 +35,18 @@ struct OutcomeRow {
 // The first matching row is used.
 using OutcomeTable = std::span<const OutcomeRow>;
 
-OutcomeTable http_outcomes();      // statuses
-OutcomeTable etcd_outcomes();      // messages, codes of gRPC
-OutcomeTable redis_outcomes();     // the word with which an error begins
-OutcomeTable postgres_outcomes();  // SQLSTATE
-OutcomeTable mysql_outcomes();     // error numbers, SQLSTATE
-OutcomeTable nats_outcomes();      // statuses of messages that the server made
+// Returns the table that maps HTTP statuses to the outcomes of operations.
+OutcomeTable http_outcomes();
+// Returns the table that maps etcd's error messages and gRPC codes to outcomes.
+OutcomeTable etcd_outcomes();
+// Returns the table that maps the first word of a Redis error to an outcome.
+OutcomeTable redis_outcomes();
+// Returns the table that maps PostgreSQL's SQLSTATE codes to outcomes.
+OutcomeTable postgres_outcomes();
+// Returns the table that maps MySQL's error numbers and SQLSTATE codes to outcomes.
+OutcomeTable mysql_outcomes();
+// Returns the table that maps the statuses in a NATS server's own messages to outcomes.
+OutcomeTable nats_outcomes();
 
 // Classifies response codes by a protocol's table and the manifest's overrides.
 class ResponseClassifier {

@@ -35,8 +35,9 @@ std::vector<std::string> raw_redis_command(const Value& body);
 // Wraps `reply` as the `value` of the workload's response to the request `body`.
 Value raw_redis_response(const Value& body, const Value& reply);
 
-// Each request is a transaction of its own. An error of the statement is ErrorCode::abort, unless
-// it is a conflict, and a rejected login is ErrorCode::temporarily_unavailable.
+// Returns a factory of clients that execute the SQL statement given in each request. Each request
+// is a transaction of its own. An error of the statement is ErrorCode::abort, unless it is a
+// conflict, and a rejected login is ErrorCode::temporarily_unavailable.
 ClientMaker raw_sql_client(const ClientSettings& settings, SqlSessionMaker maker);
 
 }  // namespace faultrig::live

@@ -22,13 +22,15 @@ class Secrets {
  public:
   // Adds a secret, along with its URL-encoded and JSON-escaped forms.
   void add(const std::string& secret);
+  // Finds the secrets in the values of these options, and adds them to those that are masked.
   void add_all_in(const Options& options);
   // Returns the text with stars in place of every secret.
   std::string masked(std::string text) const;
-  // Checkers compare the values of responses, so masking one by mistake could cause a false alarm.
-  // A secret is therefore masked there only if it is too long to appear by chance, and no request
-  // has contained it.
+  // Stops masking, in the values of responses, every secret that this request contains. Checkers
+  // compare those values, so masking one that a client wrote could cause a false alarm.
   void note_request(const Value& body);
+  // Returns the response with stars in place of secrets. Outside an error's text, a secret is
+  // masked only if it is too long to appear by chance and no request has contained it.
   Value masked_response(const Value& body) const;
   // Overwrites the secrets in the packets of a pcapng file, if it exists. A long secret is also
   // found where two packets share it, except for up to 15 bytes on either side. If that fails,
@@ -62,7 +64,8 @@ struct SecretVault {
 
 // Replaces the literal secrets in a plan's target, target options and client options by references.
 void conceal_secrets(RunPlan& plan, const SecretVault& vault = {});
-// The argument of a --set flag as it may be shown, given the plan that was concealed.
+// Returns the argument of a --set flag in a form that is safe to print. A secret becomes the
+// reference that `conceal_secrets` put into `plan`, or else stars.
 std::string concealed_setting(const std::string& setting, const RunPlan& plan);
 
 // The first option that puts a secret into a copy of the run's files, as `client.token`; empty if

@@ -19,7 +19,8 @@ namespace faultrig::live {
 ClientMaker raw_service_client(const Service& service, std::shared_ptr<ClientRun> run,
                                const SourcePlace& place);
 
-// Clients that send such requests themselves, and leave all others to `main`. Throws UsageError.
+// Wraps the client factory `main`, so that requests for another service, such as an application's
+// database, go to that service. `main` handles all others. Throws UsageError.
 ClientMaker with_service_requests(ClientMaker main, const ClientSettings& settings,
                                   const TargetManifest& manifest);
 

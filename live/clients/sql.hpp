@@ -64,9 +64,9 @@ class SqlSession {
   virtual boost::asio::awaitable<void> connect(NodeAddress address) = 0;
   virtual boost::asio::awaitable<SqlRows> run(std::string statement) = 0;
   virtual void close() = 0;
-  // Both use the isolation level that the manifest asks for. The second makes one statement a
-  // transaction of its own.
+  // Begins a transaction at the isolation level that the manifest asks for.
   virtual boost::asio::awaitable<void> begin();
+  // Runs one statement as a transaction of its own, at the manifest's isolation level.
   virtual boost::asio::awaitable<SqlRows> run_and_commit(std::string statement) {
     return run(std::move(statement));
   }

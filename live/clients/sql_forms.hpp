@@ -66,6 +66,7 @@ class SqlFormMix {
 // Whether `access` is a well-formed step of a transaction, such as ["append", key, value].
 bool is_sql_step(const Value& access);
 bool is_sql_read(const Value& access);
+// Returns whether the transaction step is a write, or a read in a form that locks rows.
 bool takes_row_lock(const Value& access, const SqlForm& form);
 // Whether the server does not know the statement's syntax or feature.
 bool is_unsupported_sql(const SqlRefusal& error);
@@ -88,7 +89,7 @@ class SqlStep {
   // Moves on to the fallback statement if the step expected this duplicate key error, and returns
   // whether it did.
   bool recovers_from(const SqlRefusal& error);
-  // The access, with what it has read.
+  // Returns the micro-operation, such as ["r", key, value], with the value that it read filled in.
   const Value& result() const { return access_; }
 
  private:
@@ -98,7 +99,10 @@ class SqlStep {
     std::string text;
     std::size_t then = done, if_no_row = done, if_duplicate = aborted;
   };
+  // Builds the statements for a write, append or insert in the given form, without executing them.
   void plan_write(const SqlLayout& layout, const SqlForm& form, const Quote& quote);
+  // Converts a query's rows to the result of the read: a list, a register's value (nil without a
+  // row), or a map for a predicate read.
   Value value_read(const SqlRows& rows) const;
 
   SqlLayout::Content content_;

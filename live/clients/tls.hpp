@@ -36,8 +36,9 @@ class TlsContext {
 
   // Creates an SSL object, which the caller owns. The first of `names` is sent to the server (SNI).
   ssl_st* new_connection(std::vector<std::string> names) const;
-  // False while `connection` is null or its handshake is incomplete. Throws TlsError unless the
-  // certificate is trusted and valid for one of `names`, or verification is off.
+  // Checks the server's certificate, and returns true if it is accepted. Returns false while
+  // `connection` is null or its handshake is incomplete. Throws TlsError unless the certificate is
+  // trusted and valid for one of `names`, or verification is off.
   bool verify(ssl_st* connection, const std::vector<std::string>& names) const;
 
   const std::string& server_name() const { return server_name_; }  // may be empty

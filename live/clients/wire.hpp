@@ -27,7 +27,8 @@ class ClientConnection {
   // Connects, unless it has an open connection to that address with no unread input. Returns
   // whether the connection is new.
   boost::asio::awaitable<bool> connect(NodeAddress address);
-  // The same in two steps, for protocols that begin in plain text.
+  // Opens a TCP connection without a TLS handshake, unless the current one to that address can be
+  // reused. Returns whether it is new. `start_tls` may follow.
   boost::asio::awaitable<bool> connect_without_tls(NodeAddress address);
   boost::asio::awaitable<void> start_tls();
 
@@ -42,9 +43,12 @@ class ClientConnection {
   // connection, sends no request, and closes that too.
   boost::asio::awaitable<void> expect_running_server();
 
-  // Both close the connection after a TLS problem. They throw EnvironmentError if it should stop
-  // the run as a configuration error, and otherwise `ConnectionLost`.
+  // Closes the connection because the server expects TLS and the client has none. Throws
+  // EnvironmentError if that should stop the run as a configuration error, and otherwise
+  // `ConnectionLost`.
   [[noreturn]] void refuse_missing_tls();
+  // Closes the connection after a TLS failure. Throws EnvironmentError if that should stop the run
+  // as a configuration error, and otherwise `ConnectionLost`.
   [[noreturn]] void refuse_tls(const TlsError& error);
 
   boost::asio::ip::tcp::socket& socket() { return socket_; }
@@ -59,7 +63,8 @@ class ClientConnection {
 
   // Whether the connection can be reused: the server has not closed it, and no input is unread.
   bool is_alive();
-  // Decrypted if there is TLS. Empty after an error.
+  // Waits for bytes and returns them, decrypted if there is TLS. On failure it sets `error` and
+  // returns an empty view.
   boost::asio::awaitable<std::string_view> receive(boost::system::error_code& error);
   // Tries a TLS handshake on a new connection. Both that and the current one are closed afterwards.
   boost::asio::awaitable<bool> peer_speaks_tls();

@@ -45,7 +45,10 @@ class StoreServer {
   bool saw_unknown_protocol() const { return heard_strange_words_; }
 
  private:
+  // Accepts connections in a loop, and serves each in a coroutine of its own.
   boost::asio::awaitable<void> accept();
+  // Responds to one connection's requests until it closes. Input in an unknown protocol ends it,
+  // and makes `saw_unknown_protocol` true.
   boost::asio::awaitable<void> serve(std::shared_ptr<boost::asio::ip::tcp::socket> socket);
 
   StoreData data_;

@@ -26,15 +26,18 @@ enum class RelayFault {
 
 class Relay {
  public:
-  // The loop must not run after this object is destroyed.
+  // Starts a TCP proxy for `server` on a loopback port. The loop must not run after this object is
+  // destroyed.
   Relay(boost::asio::io_context& loop, NodeAddress server);
+  // Returns the loopback address on which the proxy listens for clients.
   NodeAddress address() const;
 
   // Starts watching for `text`, and injects the fault once into the connection that carries it.
   // `turns` is what turns() returned after a successful write.
   void expect(std::string text, RelayFault trouble = RelayFault::none, int turns = 0);
   int copies() const { return copies_; }  // how often the text was sent since expect()
-  int turns() const { return turns_; }    // turns since the text was sent
+  // Returns how often the client has sent again after a response, since it sent the watched text.
+  int turns() const { return turns_; }
   bool has_injected() const { return has_injected_; }
   void release();  // forwards the response that `hold_answer` has delayed
 
@@ -42,6 +45,7 @@ class Relay {
 
  private:
   struct Link;
+  // Accepts and counts clients in a loop, and starts proxying each one to the server.
   boost::asio::awaitable<void> accept();
   // Connects an accepted client to the server, and starts forwarding in both directions.
   boost::asio::awaitable<void> join(std::shared_ptr<Link> link);
