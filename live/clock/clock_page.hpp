@@ -36,6 +36,7 @@ struct ClockPage {
   std::int64_t since_boot;
   StallState stalls;
 
+  // Returns a consistent copy of the wall clock's current setting, without taking a lock.
   WallClock read() const {
     while (true) {
       const std::uint64_t before = __atomic_load_n(&sequence, __ATOMIC_ACQUIRE);
@@ -45,7 +46,8 @@ struct ClockPage {
     }
   }
 
-  // One writer at a time. Every read that begins after it has returned sees the new setting.
+  // Publishes a new setting, which every read that begins afterwards sees. There must be only one
+  // writer at a time.
   void write(const WallClock& clock) {
     const std::uint64_t next = __atomic_load_n(&sequence, __ATOMIC_RELAXED) + 1;
     __atomic_thread_fence(__ATOMIC_RELEASE);

@@ -12,7 +12,7 @@
 
 namespace faultrig::live {
 
-// `program` is the content of an x86-64 executable.
+// Returns whether `program`, the content of an x86-64 executable, seems to keep time with rdtsc.
 bool reads_cycle_counter(std::string_view program);
 
 // Returns the executables of the processes in /proc that read the cycle counter, except those in

@@ -56,6 +56,7 @@ inline RealFunctions real_functions(const ElfImage& vdso, std::uint64_t base) {
           base + vdso.size};
 }
 
+// Returns the addresses of the clock functions in the vDSO that this process has mapped at `own`.
 inline RealFunctions real_functions(const void* own) {
   return real_functions(read_elf_image(own), reinterpret_cast<std::uint64_t>(own));
 }

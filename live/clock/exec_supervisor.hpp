@@ -56,11 +56,11 @@ struct AuxiliaryVector {
 
 class ExecSupervisor {
  public:
-  // `files` belong to the node's clock, and are borrowed for this call. `filter` is what
-  // install_exec_filter returned in the node's first process. `proc` is a descriptor of a /proc
-  // that shows the node's processes with the PIDs that the caller sees. `ended` is called for every
-  // process that gets reaped, since waiting for a traced thread means waiting for any child. Throws
-  // EnvironmentError.
+  // Prepares to give the node's clock to every program that the node executes. `files` belong to
+  // the node's clock, and are borrowed for this call. `filter` is what install_exec_filter returned
+  // in the node's first process. `proc` is a descriptor of a /proc that shows the node's processes
+  // with the PIDs that the caller sees. `ended` is called for every process that gets reaped, since
+  // waiting for a traced thread means waiting for any child. Throws EnvironmentError.
   ExecSupervisor(ExecFilter filter, const ClockFiles& files, int proc, Tracee::Ended ended);
 
   // Returns a descriptor that is readable when an exec is pending, and hangs up when no filtered
@@ -76,20 +76,27 @@ class ExecSupervisor {
     std::uint64_t id = 0;
     pid_t thread = 0;
   };
+  // Reads the next seccomp notification of an exec into `asked`. Returns false if that fails, as
+  // when the calling thread was interrupted meanwhile.
   bool receive(Asked& asked);
   // Traces the thread through its exec, gives the new program the clock, and detaches.
   void follow(Asked asked);
   // Maps the clock into the new program. Returns why that failed, or an empty string.
   std::string give_clock(Tracee& tracee, std::uint64_t descriptor);
   // Completes the image at `start` with the shared page and the real vDSO's addresses, and points
-  // the auxiliary vector to it.
+  // the auxiliary vector to it. Returns false on failure.
   bool fill_in(Tracee& tracee, std::uint64_t instruction, std::uint64_t start,
                std::uint64_t descriptor, const AuxiliaryVector& vector);
-  int lend_clock(const Asked& asked);  // passes the clock's file; returns its descriptor there
-  // Lets the exec proceed, or fails it with `error`.
+  // Adds a descriptor of the clock's file to the process that is calling exec. Returns its number
+  // in that process, or -1 on failure.
+  int lend_clock(const Asked& asked);
+  // Lets the exec proceed, or fails it with `error`. Returns whether the kernel accepted the
+  // response.
   bool answer(const Asked& asked, int error = 0);
+  // Returns the PID of the thread's process, or `thread` itself if /proc does not show it.
   pid_t process_of(pid_t thread) const;
-  // Installs the image's SIGSYS handler in the program, and unblocks that signal.
+  // Installs the image's SIGSYS handler in the program, and unblocks that signal. Returns false on
+  // failure.
   bool become_handler(Tracee& tracee, std::uint64_t start);
   // Records a program on the FollowPage, as one that uses the clock if `why_not` is empty.
   void count(const std::string& why_not);

@@ -84,11 +84,14 @@ class NodeClock {
   void set(const ClockSetting& setting);
   // Returns the wall clock's offset from the true time, read as the node's programs read it.
   std::chrono::nanoseconds offset() const;
+  // Returns how many of the node's programs were given this clock, and how many could not be.
   FollowCounts counts() const;
 
-  // These two make the node follow a fast run clock, and allow stalls. Call them before its first
-  // start. Its waits must be trapped.
+  // Makes the node's clocks run at the speed of `run`, with `since_boot` added to the monotonic
+  // ones. Call it before the node's first start. Its waits must be trapped.
   void follow(const RunClock& run, std::chrono::nanoseconds since_boot);
+  // Allows `set_stalls` to delay the node's threads later. Call it before the node's first start.
+  // Its waits must be trapped.
   void enable_stalls() { page().stalls.is_enabled = 1; }
 
   // Returns a fast clock to normal speed from that time on.
@@ -121,7 +124,9 @@ class NodeClocks {
   bool has(const NodeName& node) const { return clocks_.contains(node); }
   // Returns the descriptor for NodeProgram::clock, or -1 if the node has no clock of its own.
   int descriptor(const NodeName& node) const;
-  // Call this before each start of the node. It does nothing if the node has no clock.
+  // Saves how many programs have used the node's clock so far, so that `offset` can tell whether a
+  // new one does. Call this before each start of the node. It does nothing if the node has no
+  // clock.
   void note_start(const NodeName& node);
 
   // Throws EnvironmentError if the node has no clock.
@@ -131,7 +136,9 @@ class NodeClocks {
   std::chrono::nanoseconds offset(const NodeName& node);
   // Returns a note for each node that ran a program that did not use its clock.
   std::vector<std::string> remarks() const;
+  // Returns all nodes' fast clocks to normal speed from `host_time` on.
   void slow_down_at(std::int64_t host_time);
+  // Returns the node's clock. Throws EnvironmentError if it has none.
   NodeClock& of(const NodeName& node);
 
  private:

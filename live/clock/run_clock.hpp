@@ -14,7 +14,9 @@ struct RunClock {
   std::int64_t wall_at_start = 0;  // the wall clock's time then
   std::int64_t slowed = 0;         // the host's time from which the speed is 1; 0: not yet set
 
-  bool is_fast() const { return speed > 1; }  // or was, so that it differs from the host's
+  // Returns whether the clock was started faster than real time, even if it has been slowed since.
+  bool is_fast() const { return speed > 1; }
+  // Returns the host's time from which the clock runs at normal speed, or 0 if none is set.
   std::int64_t slowed_at() const { return __atomic_load_n(&slowed, __ATOMIC_ACQUIRE); }
   // Returns the clock to normal speed from `host_time` on, which must lie far enough ahead that
   // nobody has read the clock at that time yet.
@@ -27,6 +29,7 @@ struct RunClock {
     const std::int64_t end = slowed_at();
     return host_time + (speed - 1) * ((end != 0 && end < host_time ? end : host_time) - started);
   }
+  // Converts a time on the host's monotonic clock to the run's wall clock.
   std::int64_t wall_at(std::int64_t host_time) const {
     return wall_at_start + at(host_time) - started;
   }

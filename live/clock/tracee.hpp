@@ -32,6 +32,7 @@ class Tracee {
   // and why_not() returns the reason.
   Tracee(pid_t thread, pid_t process, Ended ended);
   bool is_seized() const { return error_ == 0; }
+  // Returns why attaching to the thread failed.
   std::string why_not() const;
 
   // Asks the thread to stop before it next enters user code. Call it once, before the functions
@@ -45,8 +46,9 @@ class Tracee {
   // `instruction` is the address of a `syscall` instruction in the thread's memory.
   std::int64_t call(std::uint64_t instruction, std::int64_t number,
                     const std::vector<std::uint64_t>& arguments);
-  // These access the thread's memory, and return false for an invalid address.
+  // Copies bytes from the thread's memory to `target`. Returns false for an invalid address.
   bool read(std::uint64_t address, void* target, std::size_t size);
+  // Writes eight bytes to the thread's memory. Returns false for an invalid address.
   bool write_word(std::uint64_t address, std::uint64_t value);
   bool is_64_bit() const;
   std::uint64_t stack() const;  // the stack pointer at which the thread stopped
@@ -65,7 +67,11 @@ class Tracee {
   // Returns the status of the thread's next stop, and reaps other children meanwhile. Throws
   // TraceeGone.
   int wait();
+  // Resumes the thread with the ptrace `request` and `signal`, and returns the wait status of its
+  // next stop. Throws TraceeGone.
   int run_to_stop(int request, int signal);
+  // Resumes the thread until it enters or leaves a system call. Signals that arrive meanwhile are
+  // saved, to be sent again on detaching.
   void run_to_system_call_stop();
 
   pid_t thread_;

@@ -61,11 +61,14 @@ class Argument {
  public:
   Argument(Call& call, int place) : place_(call.arguments[place]), given_(place_) {}
   ~Argument() { place_ = given_; }
+  // Returns the value that the program originally passed.
   long given() const { return given_; }
+  // Returns the object that the original argument points to.
   template <typename Type>
   const Type& as() const {
     return *at<const Type*>(static_cast<std::uint64_t>(given_));
   }
+  // Makes the call's argument point to `with` until this object is destroyed.
   void replace(const volatile void* with) { place_ = as_long(with); }
 
  private:

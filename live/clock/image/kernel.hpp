@@ -31,6 +31,7 @@ long system_call(long number, long first, long second_one, long third, long four
   return result;
 }
 
+// Casts an address to the pointer type `Type`.
 template <typename Type>
 Type at(std::uint64_t address) {
   return reinterpret_cast<Type>(address);  // NOLINT(performance-no-int-to-ptr)

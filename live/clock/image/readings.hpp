@@ -16,7 +16,8 @@ std::int64_t fast_time(long clock) {
   return is_wall_clock(clock) ? setting.at(clock_page.run.wall_at(host)) : monotonic_at(host);
 }
 
-// clock_gettime, gettimeofday and time. The kernel checks the arguments by making the call first.
+// Emulates clock_gettime, gettimeofday or time with the node's fast clock, unless `caller` is in
+// the real vDSO. It makes the real call first, so that the kernel checks the arguments.
 long read_clock(const Call& call, std::uint64_t caller) {
   const long result = call.make();
   // On some hosts the real vDSO asks the kernel, and the image then converts its answer.
@@ -35,7 +36,8 @@ long read_clock(const Call& call, std::uint64_t caller) {
   return 0;
 }
 
-// A time that is over a year ahead is a marker rather than a moment, and too large to multiply.
+// Returns whether the time lies in the year after the run's start. A later one is a marker rather
+// than a moment, and too large to multiply.
 bool is_during_run(const timespec& time) {
   constexpr std::int64_t year = std::int64_t{365} * 86'400;
   const std::int64_t start = clock_page.run.wall_at_start;
@@ -57,7 +59,8 @@ timespec stored_file_time(const timespec& shown) {
   return in_seconds(run.wall_at_start + run.real_length(since_start, run.started));
 }
 
-// stat, fstat, lstat, newfstatat and statx.
+// Executes stat, fstat, lstat, newfstatat or statx, and converts the file's timestamps in the
+// result to the run's clock.
 long read_file_status(const Call& call) {
   const long result = call.make();
   if (result != 0) return result;
@@ -80,8 +83,8 @@ long read_file_status(const Call& call) {
   return 0;
 }
 
-// utimensat, and its predecessors utime, utimes and futimesat, which are too coarse for converted
-// times.
+// Emulates utimensat, utime, utimes or futimesat, with the times converted from the run's clock to
+// the host's. It uses utimensat for all, since the others are too coarse.
 long set_file_times(const Call& call) {
   const bool has_folder = call.number == SYS_utimensat || call.number == SYS_futimesat;
   const long given = call.arguments[has_folder ? 2 : 1];

@@ -6,7 +6,8 @@
 
 namespace {
 
-// Lengths are spread evenly over ten powers of two, since we do not know the width of a race.
+// Puts the calling thread to sleep with the probability that the fault `stall` has set, and counts
+// that. Lengths are spread evenly over ten powers of two, since we do not know the width of a race.
 __attribute__((noinline)) void maybe_stall() {
   faultrig::live::StallState& stalls = clock_page.stalls;
   const std::int64_t percent = __atomic_load_n(&stalls.percent, __ATOMIC_RELAXED);

@@ -47,7 +47,8 @@ void to_real_time(timespec& time, std::int64_t fraction) {
   time.tv_nsec /= fraction;
 }
 
-// The reverse, for `count` times that the kernel has just written to `address`, which may be null.
+// Converts `count` durations at `address` in place, from real time to the run's fast clock. Does
+// nothing for a null address or after a slowdown. `fraction` is as for `to_real_time`.
 void to_run_time(long address, std::int64_t fraction, int count = 2) {
   if (address == 0 || clock_page.run.slowed_at() != 0) return;
   for (int i = 0; i < count; ++i) {
@@ -58,7 +59,8 @@ void to_run_time(long address, std::int64_t fraction, int count = 2) {
   }
 }
 
-// timer_settime and timerfd_settime in a fast run, where every timer becomes a relative one.
+// Emulates timer_settime or timerfd_settime in a fast run, by setting a relative timer for the
+// corresponding real time.
 long set_fast_timer(Call call) {
   if (!is_readable(call.arguments[2], sizeof(TimerSetting))) return call.make();
   TimerSetting setting = memory_at<const TimerSetting>(call.arguments[2]);
@@ -81,8 +83,7 @@ long set_fast_timer(Call call) {
   return result;
 }
 
-// This and the functions below emulate their system calls in a fast run, converting durations
-// between the run's clock and real time.
+// Emulates setitimer in a fast run, converting durations between the run's clock and real time.
 long set_interval_timer(Call call) {
   if (!is_readable(call.arguments[1], sizeof(TimerSetting))) return call.make();
   TimerSetting setting = memory_at<const TimerSetting>(call.arguments[1]);
@@ -94,12 +95,14 @@ long set_interval_timer(Call call) {
   return result;
 }
 
+// Emulates alarm(2) on the run's fast clock. Returns the seconds left of the previous alarm.
 long set_alarm(unsigned seconds) {
   TimerSetting setting{{0, 0}, {seconds, 0}}, old{};
   set_interval_timer({SYS_setitimer, {ITIMER_REAL, as_long(&setting), as_long(&old), 0, 0, 0}});
   return old.value.tv_sec + (old.value.tv_nsec > 0 ? 1 : 0);
 }
 
+// Executes a setsockopt call with its timeout converted from the run's fast clock to real time.
 long set_socket_timeout(Call call) {
   if (!is_readable(call.arguments[3], sizeof(timespec))) return call.make();
   timespec timeout = memory_at<const timespec>(call.arguments[3]);
@@ -108,6 +111,7 @@ long set_socket_timeout(Call call) {
   return call.make();
 }
 
+// Executes a getsockopt call, and converts the timeout that it reads to the run's fast clock.
 long get_socket_timeout(const Call& call) {
   const long result = call.make();
   if (result == 0 && memory_at<const unsigned>(call.arguments[4]) == sizeof(timeval)) {
@@ -116,6 +120,7 @@ long get_socket_timeout(const Call& call) {
   return result;
 }
 
+// Executes a call that reads a timer, and converts its durations to the run's fast clock.
 long get_timer(const Call& call) {
   const long result = call.make();
   if (result == 0) to_run_time(call.arguments[1], call.number == SYS_getitimer ? 1'000 : 1);

@@ -80,7 +80,9 @@ class SavedSets {
  private:
   static constexpr long sets = 3, word_size = sizeof(long);
 
+  // Returns the number of bytes needed for a copy of all three sets.
   long size() const { return sets * words_ * word_size; }
+  // Returns whether the memory of every descriptor set that the call passes can be read.
   bool are_readable() const {
     for (long set = 1; set <= sets && words_ > 0; ++set) {
       const long address = call_.arguments[set];
@@ -127,6 +129,8 @@ long repeat_until_due(Call& call, int place, long timed_out, std::int64_t& lengt
   }
 }
 
+// Repeats a pselect6 call, restoring its descriptor sets each time, until it has a nonzero result
+// or `length` has passed on the run's clock. Leaves the remaining time in `length`.
 __attribute__((noinline)) long select_until_due(Call& call, int place, std::int64_t& length) {
   const SavedSets sets(call);
   while (true) {
@@ -135,7 +139,8 @@ __attribute__((noinline)) long select_until_due(Call& call, int place, std::int6
   }
 }
 
-// Like repeat_until_due, but it also repeats pselect6.
+// Executes a call whose argument `place` is a timeout, for up to `length` on the run's clock, and
+// leaves the remaining time in `length`. It repeats a call that returns `timed_out` too early.
 long wait_for(Call& call, int place, long timed_out, std::int64_t& length) {
   // A slowdown is announced 100 ms ahead (slow_down_notice), so it cannot surprise a short wait.
   const faultrig::live::RunClock& run = clock_page.run;
@@ -168,8 +173,8 @@ __attribute__((noinline)) long wait_relative(Call& call, int place, long timed_o
   return result;
 }
 
-// poll, epoll_wait and epoll_pwait count milliseconds, which are too coarse for a fast clock. Their
-// successors take a timespec in the same place.
+// Executes poll, epoll_wait or epoll_pwait so that the timeout in argument `place` passes on the
+// run's clock. Milliseconds are too coarse for a fast clock, so it then uses ppoll or epoll_pwait2.
 __attribute__((noinline)) long wait_milliseconds(const Call& call, int place) {
   std::int64_t length = static_cast<int>(call.arguments[place]) * std::int64_t{1'000'000};
   if (!clock_page.run.is_fast() || length <= 0) return call.make();
@@ -179,6 +184,7 @@ __attribute__((noinline)) long wait_milliseconds(const Call& call, int place) {
   return wait_for(precise, place, 0, length);
 }
 
+// Executes select so that its timeout passes on the run's clock, and writes back the time left.
 __attribute__((noinline)) long wait_in_select(const Call& call) {
   const long given = call.arguments[4];
   if (!clock_page.run.is_fast() || given == 0 || !is_readable(given, sizeof(timeval))) {
@@ -196,6 +202,7 @@ __attribute__((noinline)) long wait_in_select(const Call& call) {
   return result;
 }
 
+// Executes a futex call so that its timeout, if it has one, passes on the node's clock.
 long wait_on_futex(Call& call) {
   const long operation = call.arguments[1];
   const long clock = (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
