@@ -51,19 +51,23 @@ struct ComposeContext {
   SourcePlace location_of(const YamlTree& value) const {
     return {value.is_from_override ? override_file : file, value.line, value.column};
   }
+  // Builds a UsageError with the source location of `place`, without throwing it.
   UsageError error(const YamlTree& place, std::string message, std::string hint = "") const {
     return location_of(place).error(std::move(message), std::move(hint));
   }
+  // Adds a note for the user to `notes`, prefixed with the file and line.
   void note(const SourcePlace& place, std::string_view text);
   void note(const YamlTree& place, std::string_view text) { note(location_of(place), text); }
   // Resolves a host path, which may be relative to the file or start with ~.
   std::string path(const std::string& text) const;
 
-  // The accessors below throw UsageError if `value` has the wrong form. `name` is its key, for the
-  // message.
+  // Returns the text of a scalar. This and the accessors below throw UsageError if `value` has the
+  // wrong form. `name` is its key, for the message.
   const std::string& text(const YamlTree& value, std::string_view name) const;
   int number(const YamlTree& value, std::string_view name, int low, int high) const;
+  // Parses a Boolean such as true, no or on. Throws UsageError for anything else.
   bool flag(const YamlTree& value, std::string_view name) const;
+  // Returns the fields of a map, or none for null. Throws UsageError for anything else.
   const std::vector<YamlField>& map(const YamlTree& value, std::string_view name) const;
   // Accepts a list of strings, or a single one.
   std::vector<std::string> texts(const YamlTree& value, std::string_view name) const;

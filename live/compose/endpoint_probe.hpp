@@ -37,7 +37,8 @@ struct Endpoint {
 using Exchange = std::function<std::string(std::string_view request,
                                            const std::function<bool(std::string_view)>& is_whole)>;
 
-// Connects from the first client host, so it can reach only the run's own network.
+// Returns a function that sends a request to `address` on a new connection and reads the response.
+// It connects from the first client host, so it can reach only the run's own network.
 Exchange exchange_with(ClientNetwork& network, const NodeAddress& address);
 
 struct ProbeHints {

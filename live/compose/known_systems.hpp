@@ -25,11 +25,13 @@ struct KnownSystem {
 };
 
 const std::vector<KnownSystem>& known_systems();
-// These return nullptr if there is none.
+// Returns the known database that speaks this protocol, or nullptr if there is none.
 const KnownSystem* system_of_protocol(std::string_view protocol);
+// Guesses the database from an image's name. Returns nullptr for an unknown image, and for tools
+// such as exporters and proxies.
 const KnownSystem* system_of_image(const std::string& image);
 
-// `processes` are command lines.
+// Returns whether any of the command lines in `processes` runs `program`.
 bool runs_program(const std::vector<std::string>& processes, std::string_view program);
 // Returns the protocols of the database servers among these command lines.
 std::set<std::string> server_protocols(const std::vector<std::string>& processes);
@@ -44,6 +46,8 @@ bool is_idle(const std::vector<std::string>& processes);
 // lines of x-faultrig that would send the clients to it, or none if there is no such service.
 std::vector<std::string> suggest_application_settings(
     const std::vector<const ServicePlan*>& services);
+// Returns the lines of x-faultrig that would send the clients to the application among these
+// services, or none if no service depends on a database.
 std::vector<std::string> suggest_application_settings(const Services& services);
 
 }  // namespace faultrig::live

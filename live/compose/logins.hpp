@@ -15,7 +15,8 @@ struct ServiceLogin {
   std::string source;  // where the password came from: "POSTGRES_PASSWORD of db"
 };
 
-// `protocol` is "postgres" or "mysql".
+// Returns the user, password and database that the service's configuration sets up. `protocol` is
+// "postgres" or "mysql".
 ServiceLogin sql_login(const ServicePlan& service, const std::string& protocol);
 
 // Logins that may open the Redis server of `service`, the likeliest first. A replica or a Sentinel

@@ -13,7 +13,8 @@ namespace faultrig::live {
 // beside compose.yaml. Empty if there is none.
 std::string override_file_of(const std::string& file);
 
-// Both are whole documents. If two mounts have the same target, the last one wins.
+// Merges the compose document `more` into `base`, by Compose's rules for override files. If two
+// mounts have the same target, the last one wins.
 void merge_override(YamlTree& base, YamlTree more);
 
 }  // namespace faultrig::live
