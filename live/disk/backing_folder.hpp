@@ -28,6 +28,8 @@ class BackingFolder {
 
  private:
   std::string absolute_path_of(int file) const;
+  // Recreates the removed file, link or directory at `path` from its open descriptor, with its
+  // content and metadata. Returns false on failure.
   bool copy(int removed, const std::string& path) const;
 
   int root_;

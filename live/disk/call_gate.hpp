@@ -24,12 +24,15 @@ class CallGate {
  public:
   using IsKilled = std::function<bool()>;
 
-  // Blocks a modifying call if a crash point has been reached.
+  // Blocks a modifying call if a crash point has been reached. Returns false if the caller was
+  // killed while it was blocked.
   bool pass_change(const IsKilled& is_killed);
   // Counts a visit to a crash site, and blocks if the rule selects that site. `operation` is
-  // "before rename", "after sync" and so on.
+  // "before rename", "after sync" and so on. Returns false if the caller was killed while it was
+  // blocked.
   bool pass_site(std::string_view operation, std::string_view path, const IsKilled& is_killed);
-  // Blocks a sync for `delay`, and for as long as the power is failing.
+  // Blocks a sync for `delay`, and for as long as the power is failing. Returns false if the caller
+  // was killed while it was blocked.
   bool pass_sync(std::chrono::nanoseconds delay, const IsKilled& is_killed);
 
   // Holds all syncs from now on, and waits a few milliseconds for one, because most systems have
@@ -38,7 +41,10 @@ class CallGate {
   void end_power_failure();
   bool is_power_failing();
 
+  // Sets the sites at which to block the node for a kill, and releases calls that are blocked at
+  // one.
   void set_crash_points(CrashPointRule rule);
+  // Returns the crash site at which the node is blocked, if any, and how often each was visited.
   CrashPointStatus crash_points();
 
  private:

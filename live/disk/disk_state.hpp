@@ -19,7 +19,9 @@ namespace faultrig::live {
 // The space that fallocate(2) has reserved beyond the ends of files. Thread-safe.
 class Reservations {
  public:
+  // Records that the file has space reserved up to the offset `end`. It allocates nothing itself.
   void reserve(int file, off_t end);
+  // Forgets the space that was reserved for the file.
   void release(int file);
   // Whether the file needs more space in order to reach to `end`.
   bool needs_space(int file, off_t end);

@@ -25,13 +25,18 @@ struct FileSelection {
 class FileDamager {
  public:
   explicit FileDamager(std::filesystem::path folder) : folder_(std::move(folder)) {}
+  // Corrupts randomly chosen files of the selection, and returns how much it changed and where.
+  // Restoring old content uses a copy from the previous such call, so the first changes nothing.
   DamagedFiles damage(const FileDamage& damage, const FileSelection& selection, Random& rng);
 
  private:
   using Sizes = std::map<std::string, std::uint64_t>;  // nonempty files, by relative path
 
+  // Returns the sizes of the nonempty regular files that `selection` allows to be damaged.
   Sizes selected(const FileSelection& selection) const;
+  // Flips `bits` random bits in these files, and returns how many it flipped and where.
   DamagedFiles flip(const Sizes& files, std::uint64_t bits, Random& rng) const;
+  // Cuts a random number of bytes off the end of one random file, and returns how many and where.
   DamagedFiles truncate(const Sizes& files, Random& rng) const;
   // Reverts one random chunk that has changed since `remember`, if there is one.
   DamagedFiles restore(const Sizes& files, Random& rng) const;

@@ -14,14 +14,16 @@ namespace faultrig::live {
 // Must be destroyed by the thread that created it, after the call has been answered.
 class HeldThread {
  public:
-  // `thread` waits for the answer to a sync, and `proc` is a descriptor of /proc.
+  // Uses ptrace to keep `thread`, which is waiting in a sync, from returning to its program until
+  // this object is destroyed. `is_held` says whether that worked. `proc` is a descriptor of /proc.
   HeldThread(int proc, pid_t thread);
   ~HeldThread();
   HeldThread(const HeldThread&) = delete;
   HeldThread& operator=(const HeldThread&) = delete;
 
-  // False if the thread may not be traced, or if the program could learn of the answer in another
-  // way than by that thread's return, as with asynchronous I/O.
+  // Returns whether the thread is kept from returning from its sync. It is false if the thread may
+  // not be traced, or if the program could learn of the answer in another way than by that thread's
+  // return, as with asynchronous I/O.
   bool is_held() const { return is_held_; }
 
  private:

@@ -33,7 +33,9 @@ class Inodes {
   // Looks up a directory entry, fills in `about` and returns the file's id, or returns 0 and sets
   // errno. Each success adds a reference, which `forget` releases.
   Id look_up(Id folder, const char* name, struct stat& about);
+  // Releases `times` references to the file, and closes it and drops its id when none is left.
   void forget(Id id, std::uint64_t times);
+  // Returns the ids of all files in the table, except the hidden one.
   std::vector<Id> all();
   // Returns the id of the file with this inode number, or 0 if the kernel does not know it.
   Id id_of(ino_t number);

@@ -37,10 +37,14 @@ class NodeDisk {
   // Loses unsynced changes, as a power failure would. The node must not be running. The result's
   // `processes` is not filled in.
   PowerLoss fail_power();
+  // Replaces the disk's active faults: slow syncs, a full disk and I/O errors.
   void set(const DiskRule& rule);
   DiskCounters counters();
+  // Sets the file operations at which the disk blocks the node, so that it can be killed there.
   void set_crash_points(const CrashPointRule& rule);
+  // Returns the crash site at which the node is blocked, if any, and how often each was visited.
   CrashPointStatus crash_points();
+  // Sets which files later calls of `damage_files` may corrupt.
   void select_for_damage(FileSelection selection) { damageable_ = std::move(selection); }
   DamagedFiles damage_files(const FileDamage& damage);
 

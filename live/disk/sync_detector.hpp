@@ -22,8 +22,8 @@ class SyncDetector {
   // The hidden file's name in the root of the disk. Directory listings do not show it.
   static constexpr const char* file_name = ".faultrig-sync-detector";
 
-  // Forks, so it must come before any thread and before /dev/fuse is opened. Throws
-  // EnvironmentError.
+  // Forks the child process that keeps the hidden file dirty. Call it before any thread exists and
+  // before /dev/fuse is opened. Throws EnvironmentError.
   explicit SyncDetector(const std::string& mount_point);
   ~SyncDetector() { stop(); }
   SyncDetector(const SyncDetector&) = delete;
@@ -32,17 +32,22 @@ class SyncDetector {
   // A new file in memory that can serve as the hidden file.
   static Descriptor make_file();
 
-  // Returns once every earlier sync has been reported and the next one is sure to be. The disk must
-  // be mounted. Returns false if the child process has failed.
+  // Dirties the hidden file's page, so that a sync of the whole disk causes a writeback. Returns
+  // once every earlier sync has been reported and the next one is sure to be. The disk must be
+  // mounted. Returns false if the child process has failed.
   bool arm();
-  // Cheaper than arm(): an earlier sync may still be reported afterwards.
+  // Dirties the hidden file's page if a writeback has been noted since the last time. It is cheaper
+  // than `arm`, but an earlier sync may still be reported afterwards.
   void keep_armed();
-  // Call this when the hidden file is written, before treating the disk as synced.
+  // Records that the hidden file's page is clean, so that `keep_armed` dirties it again. Call this
+  // when the hidden file is written, before treating the disk as synced.
   void note_writeback() { is_armed_ = false; }
+  // Ends the child process and waits for it. A second call does nothing.
   void stop();
 
  private:
-  // Has the child process dirty the hidden file's page, and waits until it has.
+  // Has the child process dirty the hidden file's page, and waits until it has. Returns false if
+  // the child has failed.
   bool touch_page();
 
   pid_t child_ = -1;

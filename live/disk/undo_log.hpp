@@ -50,23 +50,31 @@ class UndoLog {
 
   explicit UndoLog(BackingFolder backing) : backing_(backing) {}
 
+  // Writes as pwrite(2) does, and saves the old bytes so that a power failure can undo the write.
   ssize_t write(int file, const char* bytes, std::size_t size, off_t offset);
+  // Resizes the file as ftruncate(2) does, and logs that so that a power failure can undo it.
   int truncate(int file, off_t size);
   // Makes a part of the file zeros or a hole; `mode` as for fallocate.
   int clear(int file, int mode, off_t offset, off_t length);
-  // `make` creates the entry, and returns a negative number if it fails. Returns that result.
+  // Calls `make` to create a directory entry, and logs that so that a power failure can undo it.
+  // Returns the result of `make`, which is negative on failure.
   int create(int folder, const char* name, const std::function<int()>& make);
+  // Removes an entry as unlinkat(2) does, and logs that so that a power failure can undo it.
   int remove(int folder, const char* name, int flags);
+  // Renames an entry as renameat2(2) does, and logs that so that a power failure can undo it.
   int rename(int from, const char* name, int to, const char* new_name, unsigned flags);
 
   // Notes a change of the file's owner, mode, times or extended attributes, which is never undone.
   void note_attributes(int file);
 
-  // A sync covers only the changes that were made before it began.
+  // Returns which changes a sync of the file that starts now covers: only those made so far. They
+  // become durable when the result is passed to `end_sync`.
   Sync begin_sync(int file, SyncScope scope);
   // Makes the changes that the sync covers safe from power failures.
   void end_sync(const Sync& sync);
+  // Makes the file's changes so far safe from simulated power failures.
   void sync(int file, SyncScope scope) { end_sync(begin_sync(file, scope)); }
+  // Makes all changes so far safe from simulated power failures.
   void sync_all();
   // Simulates a power failure by undoing a random part of the unsynced changes. Throws
   // EnvironmentError if the backing file system refuses.
@@ -97,14 +105,20 @@ class UndoLog {
   // Logs a change and saves the bytes that it is about to overwrite. Returns false on failure.
   bool record_change(DiskChange::Kind kind, int file, off_t offset, off_t end);
   EntryLocation location_of(int folder, const char* name) const;
+  // Numbers a change and appends it to the log, after dropping those old enough to be durable.
   void add(Change change);
   // Records that an fsync of the file now commits the journal, and with SyncScope::data an
   // fdatasync too.
   void note_inode(ino_t file, SyncScope needed_by);
   void forget_old();  // treats the changes that are over 30 seconds old as durable
+  // Empties the log, so that no change made so far can be undone.
   void forget_all();
+  // Writes back what this range of the file held before `change`, with zeros beyond the saved
+  // bytes.
   static void restore_bytes(const Change& change, std::uint64_t offset, std::uint64_t length);
+  // Reverts the writes and size changes that `outcome` loses. It leaves directory entries alone.
   void undo_contents(const PowerOutcome& outcome);
+  // Reverts one creation, rename or removal, and brings back any file that it removed or replaced.
   void undo_entry(const Change& change, BackingFolder::Copies& copies) const;
 
   BackingFolder backing_;
