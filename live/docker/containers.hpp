@@ -85,8 +85,9 @@ class Container {
   void unpack(const std::string& archive) const;
   // Kills all its processes, even if it is paused, and waits until they are gone.
   void kill() const;
-  // Both return false if the container is not running or is already in that state.
+  // Freezes the container. Returns false if it is not running or is already paused.
   bool pause() const;
+  // Unfreezes the container. Returns false if it was not paused.
   bool resume() const;
   ContainerState state() const;
   // Returns its address on `network`. Throws EnvironmentError if it is not on that network.

@@ -24,9 +24,11 @@ class HelperHost {
   AgentMessage handle(const AgentMessage& request);
 
  private:
-  // Does the work of `handle`, but throws on errors.
+  // Executes a request and returns its response. Unlike `handle`, it throws on errors.
   AgentMessage answer(const AgentMessage& request);
   HelloAnswer hello() const;  // reports whether nftables works here
+  // Creates the node's folders, adds the other nodes to the hosts file, and creates the packet
+  // filter if it is wanted. The result says why packet faults are unsupported, if they are.
   SetUpAnswer set_up(const SetUpRequest& request);
   // Returns the new parts of the requested files, without a node status.
   NewsAnswer news(const NewsRequest& request) const;

@@ -34,7 +34,8 @@ struct ImageBuild {
 };
 // Returns a tag for the image that stays the same when its files change.
 std::string tag_of_build(const ImageBuild& build);
-// `purpose` is what follows "cannot" in an error.
+// Returns whether the engine already has the image, without pulling it. `purpose` is what follows
+// "cannot" in an error.
 bool has_image(const EngineClient& engine, const std::string& image, const std::string& purpose);
 // Returns the exception for a failed image build, with the end of its log.
 EnvironmentError build_failure(const std::string& purpose, const std::string& why,

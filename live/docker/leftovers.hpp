@@ -25,9 +25,10 @@ struct Launcher {
   std::string pid_namespace;  // "pid:[4026531836]"
   std::string host;
 };
-// Identifies `process` itself as a launcher.
+// Returns the identity, PID namespace and host of `process`, which mark it as the owner of a run.
 Launcher launcher_of(pid_t process);
 std::string to_label(const Launcher& launcher);
+// Parses a container label that `to_label` wrote. Returns nothing if it is malformed.
 std::optional<Launcher> launcher_from(std::string_view label);
 // Returns whether the launcher has certainly exited. `now` describes what currently has its PID on
 // this host.
@@ -62,7 +63,8 @@ class RunContainers {
 // Kills and removes a run's containers, and then its networks. Returns a line for each: "container
 // NAME". A network that is still in use is reported and kept. Throws EnvironmentError.
 std::vector<std::string> remove_things(const EngineClient& engine, const std::string& run);
-// Calls remove_things for every run whose launcher is gone.
+// Removes the containers and networks of every run whose launching process is gone, and returns a
+// line for each.
 std::vector<std::string> remove_leftovers(const EngineClient& engine);
 
 }  // namespace faultrig::live

@@ -128,6 +128,7 @@ class ContainerProcess {
   bool kill_and_wait(std::chrono::milliseconds timeout) const;
 
  private:
+  // Waits up to `timeout` for the process to exit, and returns whether it has.
   bool ends_within(std::chrono::milliseconds timeout) const;
 
   pid_t pid_ = 0;

@@ -29,10 +29,14 @@ class NodeRunner {
   void set_container(Container container) { container_ = std::move(container); }
   const Container& container() const { return container_; }
 
-  // These behave like the methods of Cluster.
+  // Starts the container and copies its output to the node's log. Throws std::logic_error if it is
+  // already running or paused.
   void start();
+  // Kills the container and waits for it. Returns how many processes it had, or 0 if it was down.
   int kill();
+  // Freezes the container. Returns how many processes it has, or 0 if it is down.
   int pause();
+  // Unfreezes the container. Returns how many processes it has, or 0 if it is down.
   int resume();
   NodeStatus status();
   // Returns the command lines of its processes, or none if we cannot see them.
@@ -41,12 +45,14 @@ class NodeRunner {
   void end();
 
  private:
+  // Returns whether the node was running or paused when last seen.
   bool is_up() const { return state_ == NodeState::running || state_ == NodeState::paused; }
   int count() const;  // the number of its processes, without the init
   void kill_container();
   // Waits until the container and its output have ended, and marks the node as exited.
   void note_end();
-  void expect_engine();  // calls `note_end` if the engine says that the container has stopped
+  // Asks the engine whether the container has stopped, and if so marks the node as exited.
+  void expect_engine();
 
   NodeName name_;
   std::filesystem::path log_;

@@ -21,9 +21,12 @@ namespace faultrig::live {
 
 class ServiceStart {
  public:
-  // `service` and `runner` must outlive this.
+  // Registers a node for `advance` to start once its dependencies are met. `service` and `runner`
+  // must outlive this.
   void add_node(const ServicePlan& service, const NodeName& node, NodeRunner& runner,
                 HealthCheck check);
+  // Registers a service that runs once and exits, for `advance` to start once its dependencies are
+  // met.
   void add_job(const ServicePlan& service, std::unique_ptr<NodeRunner> runner,
                std::filesystem::path log, HealthCheck check);
   // Marks the node as a server, so that an exit with status 0 does not make it a job.
@@ -63,7 +66,10 @@ class ServiceStart {
   void poll_member(Member& member);
   // Whether some service waits for this one to become healthy.
   bool is_awaited_healthy(const Member& member) const;
+  // Returns a clause for an error message, with the last line of the job's log and that log's path.
   static std::string last_output_of(const Member& job);
+  // Starts the member's health check or collects its result, without blocking. A member without a
+  // check counts as healthy. Throws EnvironmentError if the check still fails after its deadline.
   void poll_health(Member& member);
   // Throws UsageError if a service waits for the health of `member`, which has no health check.
   void reject_wait_without_health_check(const Member& member) const;

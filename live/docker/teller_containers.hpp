@@ -19,8 +19,8 @@ class TellerContainers {
   TellerContainers(const EngineClient& engine, LogPump& logs, bool sees_processes)
       : engine_(engine), logs_(logs), sees_processes_(sees_processes) {}
 
-  // Starts a container for MemberControl::tell_members. `agent` is a tar archive to extract into
-  // its root first, and may be empty.
+  // Starts a container that asks the tested system to add or remove the node; `answer` has the
+  // result. `agent` is a tar archive to extract into its root first, and may be empty.
   void tell(const NodeName& node, ContainerPlan plan, const std::filesystem::path& folder,
             const std::string& agent = "");
   // Returns the last line of the node's latest container once that has succeeded, or nothing while
