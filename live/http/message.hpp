@@ -52,12 +52,13 @@ class HttpAnswerReader {
 
   // Parses the next received bytes. Throws HttpError.
   void feed(std::string_view bytes);
-  // The same, but nothing is read beyond the header: what follows is left in rest().
+  // Parses received bytes only up to the end of the header, and leaves what follows in rest().
   void feed_header(std::string_view bytes);
   // Signals that the peer has closed the connection, which ends a response without a length.
   // Returns whether the response is complete. Throws HttpError.
   bool end();
 
+  // Returns whether the response's header has been parsed completely.
   bool has_header() const;
   bool is_whole() const;
   int status() const;
@@ -65,6 +66,7 @@ class HttpAnswerReader {
   std::string header(std::string_view name) const;
   // All fields of that name, joined with commas (RFC 9110, 5.3).
   std::string list_header(std::string_view name) const;
+  // Returns whether the response allows the connection to be reused (keep-alive).
   bool keeps_connection() const;
   const std::string& body() const;
   // Returns the bytes that were fed but not parsed.
