@@ -50,6 +50,8 @@ class AgentPods {
     PodFacts pod;
     std::chrono::steady_clock::time_point last_used;
   };
+  // Creates an agent pod on the Kubernetes node `host`, waits until it runs, and uploads
+  // faultrig_agent into it. Throws EnvironmentError.
   PodFacts start(const std::string& host, const std::function<bool()>& is_cancelled);
   PodFacts await_running(const std::string& name, const std::function<bool()>& is_cancelled);
   void upload(const PodFacts& pod);  // copies faultrig_agent into the pod

@@ -33,6 +33,8 @@ class ClientTunnel final : private Port {
 
  private:
   int descriptor() const override { return device_->descriptor(); }
+  // Reads the clients' next TCP packet for an allowed address, and returns its size, or 0 if none
+  // is waiting. It rejects all other packets.
   std::size_t read(std::span<std::byte> buffer) override;
   bool write(std::span<const std::byte> packet) override { return device_->write(packet); }
 

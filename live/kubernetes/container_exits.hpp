@@ -26,14 +26,18 @@ class ContainerExits {
   // Queues the new exits in a pod's status. With `is_initial`, they count as having happened before
   // the run.
   void observe(const PodFacts& pod, bool is_initial, Moment now);
-  // Call this when the pod is gone, since its successor counts restarts from zero.
+  // Forgets which log file each container has reached. Call this when the pod is gone, since its
+  // successor counts restarts from zero.
   void forget_pod() { logs_.clear(); }
-  // `groups` are the control groups of the processes that we killed. Until `release`, the
-  // supervisor regards the node as down and does not look for exits.
+  // Records that we killed the processes with these control groups, so that their exits are not
+  // reported. It also suspends all reporting of exits until `release`.
   void note_kill(const std::vector<std::string>& groups, Moment now);
   // Resumes reporting exits and advancing the logs, which `note_kill` has suspended.
   void release(Moment now);
+  // Returns whether the node counts as killed by a fault: `note_kill` was called, and `release` has
+  // not followed.
   bool is_held() const { return is_held_; }
+  // Returns whether faultrig itself killed a process of this container.
   bool was_killed(const std::string& container_id) const;
 
   // Returns the exit to report at this moment, such as "exit 2", if there is one.

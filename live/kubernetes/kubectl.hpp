@@ -23,12 +23,14 @@ namespace faultrig::live {
 // when that process's handle closes, also after `kill -9` of faultrig.
 class LaunchedProcess {
  public:
-  // The first one must be created outside the sandbox, while faultrig has one thread. Standard
-  // error is collected. Throws EnvironmentError.
+  // Starts `command` outside the sandbox, with this standard input and output. The first one must
+  // be created outside the sandbox, while faultrig has one thread. Standard error is collected.
+  // Throws EnvironmentError.
   LaunchedProcess(const std::vector<std::string>& command, Descriptor input, Descriptor output);
 
   // Returns the exit code, or nothing if the process is still running after `timeout`.
   std::optional<int> wait(std::chrono::milliseconds timeout);
+  // Returns what the process has written to standard error so far.
   std::string errors() const;
 
  private:
@@ -45,6 +47,7 @@ struct Kubectl {
   std::string context;
   std::string name_space;
 
+  // Returns the kubectl command line with our context, our namespace and these arguments.
   std::vector<std::string> command(const std::vector<std::string>& arguments) const;
   // The API path of the namespace's pods.
   std::string pods_path() const;
@@ -89,10 +92,14 @@ class KubectlStream {
   KubectlStream(const Kubectl& kubectl, const std::vector<std::string>& arguments,
                 std::string what);
 
-  // Both throw `disconnect_error()` if the command has ended. SIGPIPE must be blocked for `write`.
-  // `read` returns nothing if no byte arrives in time.
+  // Writes all bytes to the command's standard input. Throws `disconnect_error()` if the command
+  // has ended or accepts nothing for `timeout`. SIGPIPE must be blocked.
   void write(std::string_view bytes, std::chrono::milliseconds timeout);
+  // Waits for output and returns it, or an empty string on timeout. Throws `disconnect_error()` if
+  // the command has ended.
   std::string read(std::chrono::milliseconds timeout);
+  // Builds the exception for a lost connection from kubectl's error output, after waiting up to
+  // half a second for it to exit.
   EnvironmentError disconnect_error();
   int input() const { return input_.get(); }
   int output() const { return output_.get(); }

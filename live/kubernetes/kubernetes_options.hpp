@@ -31,13 +31,14 @@ struct KubernetesOptions {
   bool may_evict = false;  // the plan has faults that may evict a pod
 };
 
-// All throw UsageError. The first accepts a table that is incomplete.
+// Throws UsageError for a mistake in the plan's table [kubernetes]. Required keys may be missing.
 void check_kubernetes_options(const RunPlan& plan);
+// Reads the plan's table [kubernetes]. Throws UsageError for a wrong or missing setting.
 KubernetesOptions kubernetes_options(const RunPlan& plan);
 
 // Copies the manifest's table into the plan, selects the backend, and turns the faults delete-pod,
 // evict-pod and rolling-restart into `operator` with these actions. Refuses a manifest and a
-// backend that do not go together.
+// backend that do not go together, with a UsageError.
 void apply_kubernetes_manifest(TargetManifest& manifest, RunPlan& plan);
 
 }  // namespace faultrig::live

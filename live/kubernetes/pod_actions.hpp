@@ -28,6 +28,7 @@ class PodActions {
 
   // Starts the action `name`, and returns an id for `result` and `cancel`.
   int begin(const std::string& name, PodNode& node);
+  // Returns the result of the action with this id, or nothing if it has not finished.
   std::optional<ActionResult> result(int id) const;
   // Stops an action. A pod that is being deleted stays deleted, but no further one is.
   void cancel(int id);
@@ -36,10 +37,12 @@ class PodActions {
   void advance();
 
  private:
+  // Starts a kubectl call in the background that deletes or evicts the action's current pod.
   void request_deletion();
   // Checks the deleted pod without blocking, and finishes the action or moves on to the next pod
   // when that is due.
   void await_replacement();
+  // Ends the running action and stores its result. Any remaining pods are left alone.
   void finish(bool has_succeeded, std::string output);
 
   Kubectl kubectl_;

@@ -15,6 +15,7 @@ namespace faultrig::live {
 
 // The value at a path of keys; nil if there is none.
 const Value& value_at(const Value& object, std::initializer_list<const char*> path);
+// Returns the list at a path of keys, or an empty list if there is none.
 const Value::List& list_at(const Value& object, std::initializer_list<const char*> path);
 
 struct ContainerExit {
@@ -49,6 +50,7 @@ struct PodFacts {
 };
 
 inline constexpr const char* opt_in_label = "faultrig/allow-faults";
+// Returns whether the Kubernetes object has the label faultrig/allow-faults=true.
 bool has_opt_in_label(const Value& object);
 PodFacts pod_facts_of(const Value& pod);
 
@@ -62,10 +64,12 @@ class PodWatch {
  public:
   // `query` is an encoded labelSelector or fieldSelector.
   PodWatch(Kubectl kubectl, std::string query);
-  // Returns after `timeout` at the latest. Throws EnvironmentError if the API server is gone.
+  // Waits up to `timeout` for pod events, and returns those that have arrived. It reopens a watch
+  // that has ended, and throws EnvironmentError if the API server is gone.
   std::vector<PodEvent> read(std::chrono::milliseconds timeout);
 
  private:
+  // Starts or restarts the kubectl process that streams the events, and discards unparsed input.
   void open();
 
   Kubectl kubectl_;

@@ -30,12 +30,18 @@ class PodNode {
 
   const NodeName& name() const { return name_; }
   const PodFacts& pod() const { return pod_; }
+  // Returns whether the node's pod has been deleted and no replacement has been seen yet.
   bool is_gone() const { return is_gone_; }
-  // The address at which the node's faults are in place; 0 while there is none.
+  // Returns the pod's address once its agent is set up and has applied the link faults, or else 0.
   Ipv4 settled_address() const { return is_attached_ ? ipv4_of(agent_address_) : 0; }
+  // Returns whether the pod is being deleted, or has no agent that is set up yet.
   bool is_away() const { return !is_attached_ || pod_.is_terminating || is_being_deleted; }
+  // Returns whether the agent is set up, the pod is not terminating, and all its containers run. A
+  // paused node counts as running.
   bool is_running() const;
   bool has_pending_exit() const { return exits_.has_pending(); }
+  // Returns whether `kill` has been called without a `start` since, even if kubelet has restarted
+  // the containers.
   bool is_held_down() const { return exits_.is_held(); }
 
   // Applies a watch event about the node's pod, or about the pod that replaces it.
@@ -46,8 +52,12 @@ class PodNode {
 
   // Only stops regarding the node as killed, since it is kubelet that restarts the containers.
   void start() { exits_.release(std::chrono::steady_clock::now()); }
+  // Kills the processes of the pod's containers, and returns how many ended. The node counts as
+  // stopped until `start`, although kubelet restarts the containers by itself.
   int kill();
+  // Sends SIGSTOP to the pod's processes. Returns how many stopped, or 0 if it has no agent.
   int pause();
+  // Sends SIGCONT to the pod's processes. Returns how many resumed, or 0 if it has no agent.
   int resume();
   NodeStatus status();
   std::vector<std::string> remarks();  // notes for the run's report; never throws
@@ -58,6 +68,7 @@ class PodNode {
 
  private:
   void start_agent();
+  // Saves the agent's packet counters and starts its shutdown, leaving the node without an agent.
   void drop_agent();
   // Whether the agent is up. A replacement agent that failed to start is discarded, to be tried
   // again a few times.

@@ -24,9 +24,11 @@ struct PodSurvey {
   }
 };
 
-// Both throw EnvironmentError, or UsageError for a name that matches nothing. The second also
-// requires the opt-in label, and waits a little for pods that are not ready.
+// Lists the pods of the StatefulSet or selector, whether or not they are ready. Throws
+// EnvironmentError, or UsageError if nothing matches.
 PodSurvey list_pods(const KubernetesOptions& options);
+// Lists the pods to test, requires the opt-in label, and waits up to `ready_timeout` for all to be
+// ready. Throws EnvironmentError, or UsageError if nothing matches.
 PodSurvey survey_pods(const KubernetesOptions& options);
 
 // The container in which the manifest's commands run. Throws UsageError if there is none.
