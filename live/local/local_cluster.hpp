@@ -33,7 +33,7 @@ struct LocalOptions {
 // Returns why this backend does not support the capability, or an empty string if it does.
 std::string local_cannot(Capability capability);
 
-// Throws UsageError.
+// Reads the plan's table [local], and which features its faults need. Throws UsageError.
 LocalOptions local_options(const RunPlan& plan);
 
 // Creates `plan.nodes` nodes n1, n2 ... and as many client hosts c1, c2 ... The network is up when

@@ -12,6 +12,7 @@
 
 namespace faultrig::live {
 
+// Makes the node's processes print their threads' stacks, after which the node must be killed.
 // `server` is the spawn server that started the node. Returns when the stacks are in `log`, or
 // after a few seconds. The result has a line for each thread that could not be asked, in the form
 // that harness/crash/thread_dump.hpp reads.
