@@ -41,6 +41,7 @@ class ArchiveWriter {
  private:
   void begin(const ArchiveEntry& entry, std::uint64_t size);  // writes an entry's header
   void write(std::string_view bytes);
+  // Writes zeros up to the next multiple of four bytes.
   void pad();
 
   Sink sink_;

@@ -41,7 +41,11 @@ class Qmp {
   Value await(const std::string& event, std::chrono::milliseconds longest);
 
  private:
+  // Sends a command without waiting for its response, along with the descriptor `file` unless that
+  // is negative.
   void send(const std::string& command, const Value& arguments, int file);
+  // Waits for the result of the command just sent, and queues the events that arrive meanwhile.
+  // Throws EnvironmentError if QEMU rejects it or does not respond.
   Value await_response(const std::string& command);
   // Returns the next message, or nil on timeout or if QEMU has exited.
   Value read(std::chrono::milliseconds longest);

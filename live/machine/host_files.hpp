@@ -45,6 +45,8 @@ class HostFiles {
   const std::set<std::filesystem::path>& libraries() const { return libraries_; }
 
  private:
+  // Adds the names of an installed package and its transitive dependencies to `packages_`, without
+  // listing their files. A virtual package stands for its provider.
   void add_package(const std::string& name);
 
   std::map<std::string, std::vector<std::string>> dependencies_;  // by installed package

@@ -57,7 +57,9 @@ struct VmBranchRequest {
 // snapshot time of the entry before it. The entries are kept serialized, so that a stored run can
 // be reproduced whichever program wrote them.
 using RequestLog = std::vector<std::string>;
+// Serializes the request as JSON, for the first entry of a RequestLog.
 std::string text_of(const VmRequest& request);
+// Serializes the branch as JSON, for a later entry of a RequestLog.
 std::string text_of(const VmBranchRequest& future);
 // Truncates the log so that it ends with a snapshot at `moment`, from which new branches can start.
 RequestLog request_log_until(RequestLog course, SnapshotTime moment);

@@ -30,7 +30,7 @@ struct VmOptions {
   std::uint64_t branch_seed = 0;
 };
 
-// Throws UsageError.
+// Reads the plan's table [vm]. Throws UsageError.
 VmOptions machine_options(const RunPlan& plan);
 
 // Inside the VM, returns why the capability is unsupported, as `local_cannot` does. On the host it
