@@ -15,6 +15,7 @@ class CountedRestarts final : public ForwardingCluster {
  public:
   using ForwardingCluster::ForwardingCluster;
 
+  // Returns how often the node has been started or stopped, so a kill and restart count as two.
   int restarts_of(const NodeName& node) { return counts_[node]; }
 
   void start(const NodeName& node) override { ForwardingCluster::start(counted(node)); }
@@ -27,6 +28,7 @@ class CountedRestarts final : public ForwardingCluster {
   }
 
  private:
+  // Counts one start or stop of the node, and returns its name.
   NodeName counted(const NodeName& node) {
     ++counts_[node];
     return node;
@@ -41,6 +43,7 @@ class OptionalListeners final : public ForwardingCluster {
  public:
   using ForwardingCluster::ForwardingCluster;
 
+  // Measures connectivity, and treats a refused connection as a working link.
   Connectivity probe(std::chrono::milliseconds timeout) override {
     Connectivity measured = ForwardingCluster::probe(timeout);
     std::erase_if(measured.broken, [](const Connectivity::Broken& pair) {

@@ -19,7 +19,7 @@ namespace faultrig::live {
 // Returns whether the plan's faults may add or remove members.
 bool may_change_members(const RunPlan& plan, const TargetManifest& manifest);
 
-// Returns the name of the node's teller: "n3-members".
+// Returns the name of the program that announces the node's membership changes: "n3-members".
 std::string teller_of(const NodeName& node);
 
 using MemberPrograms = std::map<std::pair<NodeName, MemberChange>, NodeProgram>;
