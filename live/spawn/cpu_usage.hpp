@@ -16,6 +16,8 @@ namespace faultrig::live {
 // Cost: one small file for each thread.
 class CpuWaits {
  public:
+  // Returns how much CPU time the threads in /proc have used since the last measurement, and how
+  // long they waited for a CPU. It starts a new measurement.
   CpuUse since_last_call();
   // The longest time that any one thread has waited since the last call. Zero if the kernel does
   // not count it. If `sees_only_run`, it is also zero when the threads together had half a

@@ -17,7 +17,8 @@ struct Lifeline {
   Descriptor parent_end;  // the write end, which no other process may hold
 };
 
-// Throws EnvironmentError.
+// Creates the pipe by which a child detects that its parent has already died. Throws
+// EnvironmentError.
 Lifeline make_lifeline();
 // Arms the signal, and exits if the parent is already gone. Call it in the child, after closing
 // `parent_end` there.

@@ -52,12 +52,15 @@ class ChildProgram {
                const std::function<bool()>& prepare);
 
   pid_t pid() const { return child_; }
-  // These return descriptors to poll. The first is readable when a child has exited. The second is
-  // readable when an exec is pending, and is -1 if execs are not supervised.
+  // Returns a descriptor to poll, which is readable when a child has exited.
   int children() const { return children_.get(); }
+  // Returns a descriptor to poll, which is readable when an exec is pending, or -1 if execs are not
+  // supervised.
   int execs() const { return supervisor_ ? supervisor_->descriptor() : -1; }
-  // These handle the events that poll(2) has reported for those two descriptors.
+  // Reaps all exited children without blocking, and saves the program's status if it is among them.
   void reap();
+  // Handles the poll(2) `events` of `execs()`: gives the node's clock to a pending exec, or stops
+  // supervising after a hang-up.
   void supervise(short events);
 
   // The program's wait status once it has ended.
@@ -70,6 +73,7 @@ class ChildProgram {
   // Supervises execs until the pipe `failure` reports the program's own. Returns its errno, or 0 if
   // it succeeded.
   int await_exec(int failure);
+  // Saves the wait status if `who` is the node's program, and ignores other processes.
   void note_end(pid_t who, int status);
 
   int proc_;

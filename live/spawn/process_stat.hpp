@@ -24,9 +24,10 @@ struct ProcessStat {
   std::uint64_t start_time = UINT64_MAX;  // in ticks since boot
 };
 
-// `process` is the /proc folder of a process or thread.
+// Parses the `stat` file in the /proc folder of a process or thread. The state is 'X' if it is
+// gone.
 ProcessStat process_stat(const std::filesystem::path& process);
-// `folder` is /proc, or the `task` folder of a process.
+// Lists the PIDs in /proc, or the thread ids in the `task` folder of a process.
 std::vector<pid_t> process_ids_in(const std::filesystem::path& folder);
 std::map<pid_t, ProcessStat> process_stats_in(const std::filesystem::path& folder);
 // Reads a process's file in /proc, including NUL bytes. Returns an empty string if the process is

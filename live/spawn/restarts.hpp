@@ -12,7 +12,8 @@ namespace faultrig::live {
 
 class RestartNotes {
  public:
-  // Call this before the node's view of the files is set up. Does nothing if `changes` is empty.
+  // Counts one more start of the node, in a file below `changes`. Call this before the node's view
+  // of the files is set up. Does nothing if `changes` is empty.
   explicit RestartNotes(const std::filesystem::path& changes);
 
   // Makes new processes get other PIDs than after the node's earlier starts, if the kernel allows

@@ -32,9 +32,9 @@ class SpawnServer {
   void start(const NodeProgram& program);
   // Ends every process of the node and waits until all are reaped; returns how many there were.
   int kill(const std::string& node);
-  // These return how many processes were seen to stop or to run again; 0 if the node is not
-  // running.
+  // Pauses the node, and returns how many processes were seen to stop; 0 if it is not running.
   int pause(const std::string& node);
+  // Resumes the node, and returns how many processes were seen to run again; 0 if it is down.
   int resume(const std::string& node);
   // Sends SIGTERM to the node's first process. Returns false if the node is not running.
   bool terminate(const std::string& node);
@@ -43,7 +43,10 @@ class SpawnServer {
   pid_t pid() const { return pid_; }
 
  private:
+  // Sends a request to the server and waits for its response. Throws EnvironmentError if the server
+  // refuses or is gone.
   WireMessage ask(WireMessage request);
+  // Sends a request of this kind about the node, and returns the number in the response.
   int ask_number(MessageKind kind, const std::string& node);
 
   pid_t pid_ = -1;
