@@ -54,6 +54,7 @@ struct SshHost {
   std::vector<std::string> identities = {};  // private keys to try
   std::vector<std::string> certificates = {};
 
+  // Returns the host name that ssh_config gives for the alias `address`, or else `address` itself.
   const std::string& real_name() const { return name.empty() ? address : name; }
 };
 
@@ -66,11 +67,13 @@ struct SshOptions {
 
 // Throws UsageError for unknown keys in the plan's table [ssh].
 void check_ssh_options(const RunPlan& plan);
-// Throws as read_ssh_hosts.
+// Reads the plan's table [ssh] and its hosts. Throws UsageError as read_ssh_hosts does.
 SshOptions ssh_options(const RunPlan& plan);
-// Throws UsageError for a mistake, with its source location if that is known, and if there are no
-// hosts.
+// Returns the hosts that the plan lists, or those in the hosts file that it names. Throws
+// UsageError for a mistake, with its source location if that is known, and if there are no hosts.
 std::vector<SshHost> read_ssh_hosts(const RunPlan& plan);
+// Parses `toml`, the text of the hosts file `file`. `shared` overrides the file's defaults, but not
+// a host's own settings. Throws UsageError.
 std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& file,
                                     const Options& shared = {});
 

@@ -36,6 +36,7 @@ EnvironmentError unknown_host_key(const SshHost& host, const std::string& where,
 EnvironmentError unreadable_key(const std::string& file, const std::string& where, bool is_missing);
 EnvironmentError unreadable_certificate(const std::string& file, const std::string& where,
                                         bool is_missing);
+// Builds the exception for a host that accepted none of the user's keys.
 EnvironmentError refused_user(const SshHost& host, const std::string& where);
 
 }  // namespace faultrig::live

@@ -36,6 +36,7 @@ class SshSession {
   // Starts a second remote command that can clean up after an unfinished setup. Its standard input
   // is closed by let_go_of_guard or when the connection ends.
   void guard_with(const std::string& command, std::chrono::milliseconds timeout);
+  // Closes the channel of the cleanup command that `guard_with` started, which ends its input.
   void let_go_of_guard();
 
   // Starts the session's one main command. `write` and `read` use its standard input and output.

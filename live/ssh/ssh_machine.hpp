@@ -49,14 +49,19 @@ class SshMachine {
 
   const Deployment& deployment() const { return deployment_; }
   const NodeName& node() const { return deployment_.node; }
+  // Returns what the agent reported about its host when it started, such as its kernel and boot id.
   const HelloAnswer& facts() const { return facts_; }
   const std::string& where() const { return agent_->where(); }
   void begin_end() { agent_->begin_end(); }  // starts the agent's shutdown without waiting
 
-  // The functions below throw EnvironmentError if the agent refuses or the host is lost.
+  // Waits until the agent has started, and stores its description of the host. This and the
+  // functions below throw EnvironmentError if the agent refuses or the host is lost.
   void wait_until_up();
+  // Sends the agent the cluster's layout, and keeps it to send again after a reset. The result says
+  // which faults the host does not support.
   SetUpAnswer set_up(SetUpRequest request);
 
+  // Starts the node's program. If the host is booting, the start is deferred until it is back.
   void start();
   // Sends `kill`, `pause` or `resume`, and returns the number of processes affected.
   int order(AgentVerb verb);
@@ -66,11 +71,17 @@ class SshMachine {
   // If the node was started while its host was booting, waits until the host is back.
   void await_started();
 
-  // These behave like the methods of MemberControl. A change is deferred while the host boots.
+  // Starts asking the tested system to add or remove this node, and defers that while the host
+  // boots. Poll `members_answer` for the result.
   void tell_members(MemberChange change);
+  // Polls the membership change, after starting it if it was deferred. Returns the system's
+  // response once it has accepted, and nothing before. Throws EnvironmentError if the change
+  // failed.
   std::optional<std::string> members_answer();
 
+  // Applies a clock fault, and keeps the setting to apply it again after the host has rebooted.
   void set_clock(const ClockSetting& setting);
+  // Returns the offset of the node's clock from the true time, or zero while the host boots.
   std::chrono::nanoseconds clock_offset();
 
   // Appends the trace events that have arrived since the last call.
