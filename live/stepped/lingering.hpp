@@ -18,7 +18,8 @@ class RealTimeProbe {
   RealTimeProbe(const RealTimeProbe&) = delete;
   RealTimeProbe& operator=(const RealTimeProbe&) = delete;
 
-  // Call this after a program's `init`. It pauses if the conditions above hold.
+  // Sleeps for a second if this thread has a RealTimeProbe and `program` is its first multithreaded
+  // one. Call it after the program's `init`.
   static void after_init(pid_t program);
 };
 

@@ -47,6 +47,8 @@ class ProgramPool {
     ProgramEnvironment environment;
     std::promise<std::unique_ptr<ProgramProcess>> made;
   };
+  // Starts the processes that `acquire` asks for, until the pool is destroyed. It is the body of
+  // the pool's thread.
   void run_start_jobs();
 
   ProgramProcess::Home home_;

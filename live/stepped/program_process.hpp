@@ -102,10 +102,11 @@ class ProgramProcess {
   ProgramExit how_it_ended(const char* else_what);
 
   pid_t pid() const { return pid_; }
-  // For a caller that takes over the I/O: our ends of the program's standard input and output, and
-  // the output that has been received but not yet read.
+  // Returns our end of the program's standard input, for a caller that takes over the I/O.
   int input() const { return input_.get(); }
+  // Returns our end of the program's standard output, for a caller that takes over the I/O.
   int output() const { return output_.get(); }
+  // Removes and returns the output that has been received but not yet read.
   std::string take_received();
   // Returns the last few thousand bytes of its standard error.
   const std::string& stderr_tail() const { return stderr_tail_; }
@@ -116,13 +117,17 @@ class ProgramProcess {
   // Waits briefly until there is output or, with `wants_to_write`, room for input. Returns true if
   // there is something to read.
   bool await(bool wants_to_write);
+  // Accounts for one more poll interval of waiting, and throws ProgramHangs if the program has
+  // slept or computed for too long. It also checks the number of its processes.
   void check_timeouts();
   // Reads once from the program's output into `received_`, and returns false if nothing came.
   // Throws ProgramFailure if the output is closed.
   bool listen();
+  // Reads one chunk of standard error, and keeps its tail and the start of any Go crash report.
   void drain_stderr();
   // Returns `what` followed by the last line of standard error, or by a summary of a Go crash.
   std::string with_stderr_tail(const std::string& what);
+  // Throws a ProgramFailure that describes this exit, with the end of the program's standard error.
   [[noreturn]] void fail(const ProgramExit& end);
 
   pid_t pid_ = -1;

@@ -35,9 +35,11 @@ class SteppedNode final : public Node {
   SteppedNode(const SteppedNode&) = delete;
   SteppedNode& operator=(const SteppedNode&) = delete;
 
-  // Throws UsageError if the program does not declare that it can be stepped, and
-  // std::runtime_error for any other failure.
+  // Sends one input to the program, and appends the effects that it responds with. Throws
+  // UsageError if the program does not declare that it can be stepped, and std::runtime_error for
+  // any other failure.
   void step(const Clocks& clocks, const Input& input, Effects& effects) override;
+  // Returns "process" and the program's PID, or "ended" after it has failed.
   std::string describe() const override;
   // A process cannot be copied: throws std::logic_error.
   std::unique_ptr<Node> clone() const override;
@@ -56,9 +58,12 @@ class SteppedNode final : public Node {
   void send_input(ProgramProcess& process, std::string_view line, const Input& input);
   // Reads the program's output up to the step's `done`, and appends its effects.
   void take_effects(Effects& effects);
+  // Replays the queued inputs on the second copy of the program, which checks determinism. Throws
+  // SteppedProtocolError if its output differs from the first copy's.
   void let_twin_catch_up();
   // Reads the twin's next line, and throws SteppedProtocolError unless it is the same text or JSON.
   void compare_with_twin(std::string_view line);
+  // Ends the program and its second copy, instead of returning them to the pool.
   void discard_processes();
 
   ProgramPool& pool_;

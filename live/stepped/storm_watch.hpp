@@ -37,6 +37,8 @@ class MessageStormDetector {
 
   // Counts a fired timer, and returns a result as `check_step` does.
   std::string after_timer(NodeTime now);
+  // Counts the step's effects that will cause further inputs, such as messages and writes. A
+  // client's request is counted as a request instead, and the node's start is ignored.
   void count_answers(const Input& input, const Effects& effects);
 
   std::vector<NodeName> nodes_;

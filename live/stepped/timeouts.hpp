@@ -27,6 +27,7 @@ class Timeouts {
   TimeoutLimits at_start() const {
     return {std::chrono::seconds(has_slept_ ? 3 : 20), std::chrono::seconds(20)};
   }
+  // Returns how long one step may sleep and compute. Each limit is lower after a hang of its kind.
   TimeoutLimits for_a_step() const {
     return {has_slept_ ? std::chrono::milliseconds(500) : std::chrono::seconds(10),
             std::chrono::seconds(has_computed_ ? 2 : 10)};
@@ -34,11 +35,14 @@ class Timeouts {
   // Returns whether the program has hung so often that this run should stop trying it.
   bool has_given_up() const { return hangs_in_a_row_ >= max_in_a_row; }
 
-  // Call this at the start of a run, so that every seed gets at least two attempts.
+  // Restores the full CPU time limit, and lowers the count of hangs so that the new run gets at
+  // least two attempts.
   void begin_run() {
     has_computed_ = false;
     hangs_in_a_row_ = std::min(hangs_in_a_row_.load(), max_in_a_row - min_attempts_per_run);
   }
+  // Records a hang and its message. That shortens later limits of this kind, and counts towards
+  // `has_given_up`.
   void note_hang(Hang kind, const std::string& what) {
     (kind == Hang::sleep ? has_slept_ : has_computed_) = true;
     ++hangs_in_a_row_;
@@ -49,6 +53,7 @@ class Timeouts {
     const std::lock_guard lock(mutex_);
     return last_hang_;
   }
+  // Resets the count of consecutive hangs, after a node has stopped without one.
   void note_clean_stop() { hangs_in_a_row_ = 0; }
 
   static constexpr int max_in_a_row = 6;  // consecutive starts of nodes that ended in a hang
