@@ -47,6 +47,7 @@ class PacketOutput {
   virtual bool deliver(PortId to, std::span<const std::byte> packet) = 0;
   // Returns whether `see` should be called for every packet, which costs an allocation each.
   virtual bool watches() const { return false; }
+  // Receives a packet that a host has sent or received, for the packet capture.
   virtual void see(const Sighting&) {}
 };
 
@@ -63,7 +64,10 @@ class Forwarding {
   const std::string& name(PortId port) const { return names_.at(port); }
   std::size_t ports() const { return names_.size(); }
 
+  // Replaces a link's rule, and applies it to the packets in flight too: they are dropped, held or
+  // rescheduled.
   void set_rule(PortId from, PortId to, const LinkRule& rule, Instant now);
+  // Clears the rules of all links. Delayed and jammed packets leave with the next `release_due`.
   void heal(Instant now);
   const LinkRule& rule(PortId from, PortId to) const { return link(from, to).rule; }
   const LinkCounters& counters(PortId from, PortId to) const { return link(from, to).counters; }
@@ -111,11 +115,15 @@ class Forwarding {
   };
 
   const Link& link(PortId from, PortId to) const { return links_.at(from).at(to); }
+  // Sends a copy of a multicast or broadcast packet to every other host that receives those, under
+  // each link's rule.
   void pass_to_all(PortId from, std::span<const std::byte> packet, Instant now);
   // Sends a packet over one link, under that link's rule.
   void pass(PortId from, PortId to, std::span<std::byte> packet, Instant now);
   // Drops, rejects or jams a packet, as the link's rule says.
   void block(PortId from, PortId to, std::span<const std::byte> packet);
+  // Resends the dropped SYNs whose retry is due. If a link still drops packets, its SYN is queued
+  // again until it has no retries left.
   void retry_lost_syns(Instant now);
   // Applies the rule's loss, delay and other packet faults to the link's packet number `number`.
   void apply_chance(PortId from, PortId to, std::span<std::byte> packet, std::uint64_t number,
@@ -130,6 +138,8 @@ class Forwarding {
   // Returns a copy of the packet for the caller to queue, and counts it as waiting on the link.
   Waiting hold(Link& link, PortId from, PortId to, std::span<const std::byte> packet);
   void put_on_wire(Waiting waiting);  // schedules its delivery at `due`
+  // Hands the packet to its receiver now, twice if `duplicated`, and updates the link's counters
+  // and the capture. It is dropped if the device's queue is full.
   void deliver(PortId from, PortId to, std::span<const std::byte> packet, bool duplicated,
                std::string_view comment);
   // Removes and returns the link's delayed and jammed packets, in their order of delivery.

@@ -16,8 +16,8 @@ namespace faultrig::live {
 // Sends one request in the calling thread's network namespace, and waits for the kernel's immediate
 // response. Returns 0 or an errno.
 int ask_kernel(std::span<const std::byte> request);
-// The same for a request whose response is one message of this `type`. Copies its first `size`
-// bytes to `head`.
+// Sends a netlink request whose response is one message of this `type`, and copies its first `size`
+// bytes to `head`. Returns 0 or an errno.
 int ask_kernel(std::span<const std::byte> request, std::uint16_t type, void* head,
                std::size_t size);
 
@@ -42,6 +42,7 @@ class NetlinkMessage {
     bytes_.insert(bytes_.end(), first, first + size);
     bytes_.resize(NLMSG_ALIGN(bytes_.size()));
   }
+  // Begins a nested attribute, and returns the offset to pass to `close_attribute`.
   std::size_t open_attribute(std::uint16_t type) {
     const std::size_t at = bytes_.size();
     const nlattr head{0, type};
@@ -60,6 +61,7 @@ class NetlinkMessage {
   void attribute(std::uint16_t type, const std::string& text) {
     attribute(type, text.c_str(), text.size() + 1);
   }
+  // Fills in the message's length, and returns a view of its bytes, ready to send.
   std::span<const std::byte> finish() {
     const auto length = static_cast<std::uint32_t>(bytes_.size());
     std::memcpy(bytes_.data(), &length, sizeof length);

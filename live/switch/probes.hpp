@@ -6,12 +6,15 @@
 
 namespace faultrig::live {
 
-// Each returns an empty string if the feature works, and otherwise the reason. Like the switch,
-// they need CAP_SYS_ADMIN and CAP_NET_ADMIN in the current user namespace, and report if those are
-// missing.
+// Tries to create a network namespace. Returns why that failed, or an empty string. All these
+// probes need CAP_SYS_ADMIN and CAP_NET_ADMIN in the current user namespace, and report if those
+// are missing.
 std::string probe_network_namespace();
+// Tries to send a packet each way through a TUN device. Returns why that failed, or an empty
+// string.
 std::string probe_tun();
-// Creates a veth pair with a packet socket, and sends a packet each way.
+// Creates a veth pair with a packet socket, and sends a packet each way. Returns why that failed,
+// or an empty string.
 std::string probe_packet_ports();
 
 }  // namespace faultrig::live

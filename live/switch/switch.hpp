@@ -62,7 +62,7 @@ class Switch {
   void set_rule(PortId from, PortId to, const LinkRule& rule);
   LinkRule rule(PortId from, PortId to) const;
   LinkCounters counters(PortId from, PortId to) const;
-  // As LinkControl::take_lost_replies.
+  // Returns how long ago the link dropped each reply that it has lost since the last call.
   std::vector<std::chrono::nanoseconds> take_lost_replies(PortId from, PortId to);
   // Clears every rule. Jammed and delayed packets are delivered before this returns.
   void heal();
