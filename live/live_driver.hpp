@@ -11,8 +11,8 @@
 
 namespace faultrig::live {
 
-// `network` must outlive the driver. `timeout` applies to each request, including the time to
-// connect.
+// Creates the driver that sends a live run's requests through the clients from `maker`. `network`
+// must outlive the driver. `timeout` applies to each request, including the time to connect.
 std::unique_ptr<Driver> make_live_driver(ClientNetwork& network, std::chrono::milliseconds timeout,
                                          ClientMaker maker);
 

@@ -57,6 +57,7 @@ class SwitchedCluster : public LiveCluster,
   LinkCounters counters(const std::string& from, const std::string& to) const override {
     return switch_.counters(machine(from).port, machine(to).port);
   }
+  // Returns how long ago the link dropped each reply that it has lost since the last call.
   std::vector<std::chrono::nanoseconds> take_lost_replies(const std::string& from,
                                                           const std::string& to) override {
     return switch_.take_lost_replies(machine(from).port, machine(to).port);
@@ -69,6 +70,7 @@ class SwitchedCluster : public LiveCluster,
   std::chrono::nanoseconds clock_offset(const NodeName& node) override {
     return clocks_.offset(known(node));
   }
+  // Kills the node and discards a random part of its unsynced disk changes. Returns what was lost.
   PowerLoss power_off(const NodeName& node) override;
   void set_disk(const NodeName& node, const DiskRule& rule) override;
   void set_stalls(const NodeName& node, const StallRule& rule) override {
@@ -78,6 +80,8 @@ class SwitchedCluster : public LiveCluster,
     return clocks_.of(known(node)).stall_count();
   }
   const RunClock& run_clock() const override { return run_clock_; }
+  // Schedules the return of all fast clocks to normal speed. Returns false if the run is not fast,
+  // or if that was done before.
   bool slow_down() override;
   DiskCounters disk_counters(const NodeName& node) override {
     return disks_.of(known(node)).counters();
@@ -91,15 +95,24 @@ class SwitchedCluster : public LiveCluster,
   DamagedFiles damage_files(const NodeName& node, const FileDamage& damage) override {
     return disks_.of(known(node)).damage_files(damage);
   }
+  // Returns the longest time that any one thread has waited for a CPU since the last call.
   std::chrono::nanoseconds longest_cpu_wait() override {
     return cpu_waits_.longest(is_sandboxed());
   }
+  // Returns notes for the report about programs that did not use their node's clock, and about
+  // truncated logs.
   std::vector<std::string> remarks() override;
+  // Returns the nodes' trace events since the last call. It also truncates logs that are too large.
   std::vector<TraceEvent> new_trace() override;
 
+  // Tries a TCP connection to every running node, from each other running node and each client
+  // host.
   Connectivity probe(std::chrono::milliseconds timeout) override;
+  // Explains from the node's listening sockets why it cannot be reached, or returns an empty string
+  // if they look right.
   std::string why_unreachable(const NodeName& node) override;
   int open_client_socket(int worker) override;
+  // Returns a borrowed descriptor of the network namespace of the worker's client host.
   int client_space(int worker) const override;
   NodeAddress address_of(const std::string& node) const override;
 
@@ -122,8 +135,9 @@ class SwitchedCluster : public LiveCluster,
   // Returns the addresses of all nodes and client hosts.
   const std::map<std::string, Ipv4>& addresses() const { return addresses_; }
   const NetworkNamespace& space_of(const std::string& name) const { return machine(name).space; }
-  // The subclass fills these in, but only if the plan has faults that need them.
+  // Returns the nodes' clocks, which the subclass adds only if the plan needs them.
   NodeClocks& node_clocks() { return clocks_; }
+  // Returns the nodes' disks, which the subclass adds only if the plan needs them.
   NodeDisks& node_disks() { return disks_; }
   // Starts reading the node's trace and limiting the size of its log.
   void follow(const NodePlace& place);
