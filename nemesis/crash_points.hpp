@@ -31,19 +31,36 @@ class CrashPoints final : public Subject {
   CrashPoints(Cluster& cluster, Aim& aim, const Presence& presence)
       : cluster_(cluster), aim_(aim), presence_(presence) {}
 
+  // Chooses the nodes on which to wait for a crash site, without changing the cluster. Fills in the
+  // record, and returns the resolved order that replays the fault.
   FaultOrder aim(const FaultDescription& fault, const FaultOrder& order,
                  FaultRecord& record) override;
+  // Returns the fault's node as unavailable once it has been killed at a site, and no node before.
   Damage damage_of(const FaultRecord& record) const override;
+  // Makes the targets' disks block at the crash sites that this fault waits for. The kill happens
+  // later, in `tend`.
   void strike(FaultRecord& record, Time now) override;
+  // Kills and restarts each node whose disk is blocked at an awaited crash site. Returns the ids of
+  // the records that it has updated.
   std::vector<int> tend(std::vector<FaultRecord>& records) override;
-  // Also narrows the record's order to the node and the sites that were hit, for replays.
+  // Records, at the fault's end, which listed sites were never reached or why none was hit. It also
+  // narrows the record's order to the node and the sites that were hit, for replays.
   void prove(FaultRecord& record, Time now) override;
+  // Ends the fault: disarms its crash sites, and retries restarts that failed. Errors are appended
+  // to `refused`.
   void release(const FaultRecord& record, Time now, Refusals& refused) override;
+  // Removes the `core` nodes from every active crash-point fault. `settle` then updates their
+  // disks.
   void spare(const std::vector<std::string>& core, Time now, std::vector<FaultRecord>& records,
              Refusals& refused) override;
+  // Updates the node's crash sites to those of the remaining faults, and retries its restart if
+  // that failed. Errors are appended to `refused`.
   void settle(const std::string& node, Time now, Refusals& refused) override;
+  // Disarms the crash sites that are left, retries failed restarts and collects the final site
+  // counts. Call it once no fault is active.
   void clear(Time now, Refusals& refused) override;
 
+  // Returns each crash site seen since the first such fault, with its numbers of visits and kills.
   std::vector<CrashSite> sites() const;
 
  private:
@@ -56,6 +73,8 @@ class CrashPoints final : public Subject {
   };
   using Counts = std::map<std::string, std::uint64_t>;
 
+  // Returns whether the fault should kill at this site: it is waiting for the site, or it accepts
+  // new sites and no node has been killed there yet.
   bool wants(const Trap& trap, const std::string& site) const;
   // Returns the less often hit half of the sites that occurred since the last call. Returns none if
   // one of them has never been hit, or if a node was killed since that call.

@@ -8,11 +8,15 @@
 
 namespace faultrig::declared {
 
-const Key& nemesis_options();  // the plain values, without `faults`
-const Key& fault_families();   // one table for each family, and one for the swarm
+// Returns the schema of the plain options in [nemesis], without `faults` and the nested tables.
+const Key& nemesis_options();
+// Returns the schema of the tables in [nemesis]: one for each fault family, and one for the swarm.
+const Key& fault_families();
+// Returns the schema of a [[nemesis.script]] step that injects this kind of fault.
 const Key& fault_step(std::string_view kind);
+// Returns the schema of a [[nemesis.script]] step that waits for a condition.
 const Key& wait_step();
-// All of the above in one table.
+// Returns the schema of the whole table [nemesis], including the fault families and the script.
 Key nemesis();
 
 }  // namespace faultrig::declared

@@ -30,15 +30,22 @@ class ClusterInjector : public FaultInjector {
   ClusterInjector(Cluster& cluster, const Roles& roles, Random random, RecordSink sink,
                   const NodeName& newcomer = "", std::set<NodeName> spared = {});
 
+  // Executes a nemesis operation, which begins the schedule or starts, advances or stops a fault.
   // If the backend fails to inject a fault, undoes and records it, and returns `info` without
   // throwing.
   Completion apply(const Invocation& operation, Time now) override;
   // Ends all faults in the order of `heal_rank`. If a step fails, the others still run, and
   // EnvironmentError is thrown at the end. The next call retries what failed.
   void heal(Time now) override;
+  // Heals the `core` nodes and their links to each other and to clients, while faults continue on
+  // the other nodes. It tries every step, and then throws the first EnvironmentError, if any.
   void heal_within(const std::vector<std::string>& core, Time now) override;
+  // Advances the faults' background work, such as membership changes and kills at crash sites, and
+  // passes each updated record to the sink.
   void tend(Time now) override;
+  // Describes the membership changes that are still pending. Returns "" if there are none.
   std::string unsettled() const override;
+  // Returns the nodes that are currently not members of the cluster.
   std::set<std::string> outside() const override { return presence_.outside; }
   const std::vector<FaultRecord>& records() const override { return records_; }
   std::vector<CrashSite> crash_sites() const override;
@@ -55,14 +62,19 @@ class ClusterInjector : public FaultInjector {
   };
   using Active = std::vector<ActiveFault>;
 
+  // Returns the catalog entry and the handler for a kind of fault. Both are null if it is unknown.
   Strikable find(const std::string& kind);
+  // Returns the handler for the faults on this part of the cluster, such as its links or clocks.
   Subject& subject_of(FaultSubject subject);
-  // Returns the subjects in healing order.
+  // Returns the fault handlers in the order in which they are healed.
   std::vector<Subject*> subjects();
 
+  // Chooses the fault's targets, injects it and records it. Returns `fail` for an unknown kind or
+  // an occupied slot, and `info` if injecting or recording fails.
   Completion start(const FaultOrder& order, Time now);
   // Takes the next step of the fault in the order's slot, as in a rolling restart.
   Completion step(const FaultOrder& order);
+  // Ends the fault in the order's slot, if there is one. Returns `info` if that fails, else `ok`.
   Completion stop(const FaultOrder& order, Time now);
   // Chooses the fault's targets. If it must keep a majority, draws again a limited number of times
   // until one remains.
@@ -80,6 +92,7 @@ class ClusterInjector : public FaultInjector {
   void write_down(const FaultOrder& exact, FaultRecord& record) const;
   // Ends an active fault and writes its record.
   void finish(Active::iterator fault, Time now, Refusals& refused);
+  // Returns the active fault that was started under this slot name, or `active_.end()`.
   Active::iterator in_slot(const std::string& slot);
 
   Cluster& cluster_;

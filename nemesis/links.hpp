@@ -24,16 +24,26 @@ class StruckLinks final : public Subject {
   // Both must outlive this.
   StruckLinks(Cluster& cluster, Aim& aim) : cluster_(cluster), aim_(aim) {}
 
+  // Chooses the fault's links and their rules, without changing the cluster. Fills in the record,
+  // and returns the resolved order that replays the fault.
   FaultOrder aim(const FaultDescription& fault, const FaultOrder& order,
                  FaultRecord& record) override;
+  // Returns the links between nodes that the fault blocks. Delay and packet loss do not count.
   Damage damage_of(const FaultRecord& record) const override;
+  // Applies the fault's rules to its links, after saving their packet counters as a baseline.
   void strike(FaultRecord& record, Time now) override;
+  // Records how many packets the fault affected, and so whether it took effect. After a partition
+  // that dropped none, it also selects another kind for the next one.
   void prove(FaultRecord& record, Time now) override;
+  // Removes the fault's rules from its links, and keeps those of other faults. Errors are appended
+  // to `refused`.
   void release(const FaultRecord& record, Time now, Refusals& refused) override;
+  // Heals the links among the `core` nodes and the clients. Faults continue on all other links.
   void spare(const std::vector<std::string>& core, Time now, std::vector<FaultRecord>& records,
              Refusals& refused) override;
-  // `spare` has already updated the links
+  // Does nothing, since `spare` has already updated the links.
   void settle(const std::string&, Time, Refusals&) override {}
+  // Heals every link of the cluster. Errors are appended to `refused`.
   void clear(Time now, Refusals& refused) override;
 
  private:
@@ -44,9 +54,11 @@ class StruckLinks final : public Subject {
     std::map<Link, LinkCounters> before;  // the counters when the fault was injected
   };
 
-  // These choose the links, fill in `rules` and the record, and return the order that replays the
-  // fault. They do not change the cluster.
+  // Chooses the links that a partition cuts and adds them to `rules`, without changing the cluster.
+  // Fills in the record, and returns the resolved order that replays the fault.
   FaultOrder plan_partition(const FaultOrder& order, FaultRecord& record, Rules& rules);
+  // Chooses the links for a packet fault and adds them to `rules`, without changing the cluster.
+  // Fills in the record, and returns the resolved order that replays the fault.
   FaultOrder plan_packet_fault(const FaultOrder& order, FaultRecord& record, Rules& rules);
   // Sets each of these links to the composition of its active faults' rules. Uses only the map's
   // keys.

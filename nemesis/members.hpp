@@ -37,20 +37,35 @@ class StruckMembers final : public Subject {
   // Sets the node that is kept out of the cluster from `begin` to `end`, except during a `join`
   // fault.
   void expect(const NodeName& newcomer) { newcomer_ = newcomer; }
+  // Marks the start of the fault schedule. From now on `tend` keeps the node that is reserved for
+  // `join` faults out of the cluster, except during such a fault.
   void begin() { has_begun_ = true; }
+  // Marks the end of the fault schedule, so that `tend` adds the node that was reserved for `join`
+  // faults back to the cluster.
   void end() { has_begun_ = false; }
   void set_time(Time now) { now_ = now; }
 
+  // Chooses the nodes that are to join, leave or be replaced, without changing the cluster. Fills
+  // in the record, and returns the resolved order that replays the fault.
   FaultOrder aim(const FaultDescription& fault, const FaultOrder& order,
                  FaultRecord& record) override;
+  // Returns the nodes that the fault removes or has yet to replace.
   Damage damage_of(const FaultRecord& record) const override;
+  // Attributes the targets' next membership changes to this fault; `tend` makes them. For
+  // `leave-isolated`, it asks the leader for the removals at once.
   void strike(FaultRecord& record, Time now) override;
+  // Records the results of the leader's removal requests at the fault's end, and cancels unfinished
+  // ones. If the fault has had no effect, it records that too.
   void prove(FaultRecord& record, Time now) override;
+  // Ends the fault, so that later calls of `tend` restore the membership.
   void release(const FaultRecord& record, Time now, Refusals& refused) override;
+  // Ends all membership faults, whatever `core` is, so that `tend` makes every node a member again.
   void spare(const std::vector<std::string>& core, Time now, std::vector<FaultRecord>& records,
              Refusals& refused) override;
   void settle(const std::string&, Time, Refusals&) override {}
   void clear(Time, Refusals&) override {}
+  // Advances the membership changes: requests the next one, and stops or starts the nodes that
+  // leave or join. Returns the ids of the records that it has updated.
   std::vector<int> tend(std::vector<FaultRecord>& records) override;
 
   // Describes the membership changes that are still pending. Returns "" if there are none.
@@ -80,6 +95,8 @@ class StruckMembers final : public Subject {
   void leave_unconfirmed(Injection& strike, Time now);
   // False while a `leave-isolated` fault targets the node, and for a short time afterwards.
   bool may_be_removed(const NodeName& node) const;
+  // Returns whether the active faults call for the node to be a member, whether or not it is one
+  // now.
   bool is_to_be_member(const NodeName& node) const;
   // Whether the node must still leave and then rejoin.
   bool is_to_be_renewed(const NodeName& node) const;

@@ -22,17 +22,24 @@ class OperatorActions final : public Subject {
   OperatorActions(Cluster& cluster, Aim& aim, const Presence& presence)
       : cluster_(cluster), aim_(aim), presence_(presence) {}
 
+  // Chooses the action and the nodes to run it on, without changing the cluster. Fills in the
+  // record, and returns the resolved order that replays the fault.
   FaultOrder aim(const FaultDescription& fault, const FaultOrder& order,
                  FaultRecord& record) override;
   Damage damage_of(const FaultRecord&) const override { return {}; }
+  // Starts the action on each target in the background. `tend` collects the results.
   void strike(FaultRecord& record, Time now) override;
   void prove(FaultRecord&, Time) override {}
   void release(const FaultRecord&, Time, Refusals&) override {}
+  // Marks all running actions, on any node, for the next `tend` to cancel.
   void spare(const std::vector<std::string>&, Time, std::vector<FaultRecord>&, Refusals&) override {
     cancel_all();
   }
   void settle(const std::string&, Time, Refusals&) override {}
+  // Marks all running actions for the next `tend` to cancel.
   void clear(Time, Refusals&) override { cancel_all(); }
+  // Records the results of finished actions as evidence, and cancels those that are marked for it.
+  // Returns the ids of the records that it has updated.
   std::vector<int> tend(std::vector<FaultRecord>& records) override;
 
  private:

@@ -45,19 +45,37 @@ class StruckProcesses final : public Subject {
     presence.is_held_down = [this](const std::string& node) { return is_held_down(node); };
   }
 
+  // Chooses the nodes to kill, stop, pause or restart, without changing the cluster. Fills in the
+  // record, and returns the resolved order that replays the fault.
   FaultOrder aim(const FaultDescription& fault, const FaultOrder& order,
                  FaultRecord& record) override;
+  // Returns the nodes that the fault keeps down or paused.
   Damage damage_of(const FaultRecord& record) const override;
+  // Kills, stops, powers off or pauses the targets, damages their files if the fault asks for that,
+  // and records the evidence. A rolling restart restarts only its first node here.
   void strike(FaultRecord& record, Time now) override;
-  // A rolling restart takes one step for each node.
+  // Returns whether the fault is a rolling restart with nodes left to restart.
   bool has_step(const FaultRecord& record) const override;
+  // Kills the next node of a rolling restart, and starts it again unless another fault keeps it
+  // down or paused.
   void step(FaultRecord& record) override;
+  // Records at the fault's end which targets were running after all or were never reached. It also
+  // kills those that have not exited after this fault's SIGTERM.
   void prove(FaultRecord& record, Time now) override;
+  // Ends the fault, and restarts or resumes its nodes unless another fault holds them. Errors are
+  // appended to `refused`.
   void release(const FaultRecord& record, Time now, Refusals& refused) override;
+  // Removes the `core` nodes from every process fault. `settle` then restarts or resumes them.
   void spare(const std::vector<std::string>& core, Time now, std::vector<FaultRecord>& records,
              Refusals& refused) override;
+  // Restarts a member that we killed or resumes a node that we paused, unless an active fault still
+  // holds it. Errors are appended to `refused`.
   void settle(const std::string& node, Time now, Refusals& refused) override;
+  // Resumes or restarts every node that faults have left paused or down. Call it once no fault is
+  // active.
   void clear(Time now, Refusals& refused) override;
+  // Records how each node that has exited after our SIGTERM ended. Returns the ids of the records
+  // that it has updated.
   std::vector<int> tend(std::vector<FaultRecord>& records) override;
 
  private:
@@ -83,6 +101,7 @@ class StruckProcesses final : public Subject {
   void wake_node(const std::string& node, int stopped);
   // Returns whether an active fault keeps the node down or paused.
   bool is_held(const std::string& node) const;
+  // Returns whether an active fault keeps the node killed or stopped. A pause does not count.
   bool is_held_down(const std::string& node) const;
 
   Cluster& cluster_;

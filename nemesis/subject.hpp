@@ -65,9 +65,9 @@ class Subject {
   // undoes the partial work.
   virtual void strike(FaultRecord& record, Time now) = 0;
 
-  // For faults with several steps, such as a rolling restart: whether a step remains, and taking
-  // it.
+  // Returns whether a fault with several steps, such as a rolling restart, has a step left.
   virtual bool has_step(const FaultRecord&) const { return false; }
+  // Takes the fault's next step, such as restarting the next node of a rolling restart.
   virtual void step(FaultRecord&) {}
 
   // Records the evidence that is available only at the fault's end. Called before `release`.

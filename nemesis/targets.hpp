@@ -71,6 +71,7 @@ class Aim {
   void prefer_alive(const std::vector<std::string>& words, ResolvedTargets& chosen);
 
  private:
+  // Returns the nodes that faults may select: all except the spared ones.
   std::vector<NodeName> candidates() const;
 
   Cluster& cluster_;

@@ -42,13 +42,16 @@ class TriggerLog {
     bool has_started_fault = false;
   };
 
+  // Starts counting how often the trigger fires. A trigger without a name is ignored.
   void watch(const Trigger& trigger);
+  // Returns the names of all watched triggers, whether or not they have fired.
   std::vector<std::string> names() const;
   // Counts the event for the triggers that it matches. A log line arrives as an event that has the
   // name of its trigger.
   void observe(const TraceEvent& event, const std::string& leader_event);
-  // Requires a trigger that is watched.
+  // Returns how often and where a trigger has fired. The trigger must be watched.
   const Firings& firings(const Trigger& trigger) const { return firings_.at(trigger.name); }
+  // Records that this watched trigger has started a fault.
   void note_fault(const Trigger& trigger) { firings_.at(trigger.name).has_started_fault = true; }
 
  private:

@@ -57,13 +57,17 @@ class ScriptClock {
   ScriptClock(std::vector<ScriptWait> waits, std::chrono::milliseconds length, Cluster& cluster,
               std::string leader_event);
 
-  // These wrap a generator so that it ends when a wait times out. `paced` runs it on the script's
-  // clock. `limited` runs it on the run's clock, and ends it with the script. The results must not
-  // outlive this.
+  // Wraps a generator so that it runs on the script's clock, which pauses during waits, and ends if
+  // a wait times out. The result must not outlive this.
   GeneratorPtr paced(GeneratorPtr generator);
+  // Wraps a generator so that it stays on the run's clock, but ends with the script or if a wait
+  // times out. The result must not outlive this.
   GeneratorPtr limited(GeneratorPtr generator);
 
+  // Records a node's trace event, such as becoming the leader, if some wait has it as its
+  // condition.
   void observe(const TraceEvent& event, Time now);
+  // Records an `ok` completion from the history, for the waits whose condition is "success".
   void observe(const Event& event);
 
   // After the run: the first wait that was not satisfied.
