@@ -82,18 +82,23 @@ class BankNode final : public Node {
  public:
   explicit BankNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
 
+  // Handles one input (the start, a message, a timer or a completed disk write), and appends the
+  // resulting messages, timers and disk writes to `effects`.
   void step(const Clocks& clocks, const Input& input, Effects& effects) override;
+  // Returns a one-line summary of the node's current state.
   std::string describe() const override;
   std::unique_ptr<Node> clone() const override { return std::make_unique<BankNode>(*this); }
 
   // For invariants and tests.
   const std::vector<NodeName>& nodes() const { return nodes_; }
+  // Returns this node's index in `nodes()`.
   Place place() const { return self_; }
   const NodeName& name() const { return nodes_[self_]; }
   const Ledger& ledger() const { return ledger_; }
   const LockTable& locks() const { return locks_; }
   // Returns the protocol events of the last step, in order.
   const std::vector<Deed>& deeds() const { return deeds_; }
+  // Returns whether the node's last step was its start or restart.
   bool has_just_started() const { return has_just_started_; }
   // Returns how long a prepared transaction has been in doubt, at most since the last restart.
   NodeTime in_doubt_for(const TxId& tx) const { return now_ - doubts_.at(tx).since; }
@@ -148,26 +153,38 @@ class BankNode final : public Node {
 
   static constexpr std::chrono::milliseconds tick{20};  // short compared with all timeouts
 
+  // Starts the node: recovers its state from disk and sets the periodic timer.
   void on(const Start& start);
+  // Passes a peer's message to its handler, and treats any other message as a client's request.
   void on(const MessageReceived& received);
+  // On the retry timer, starts the retries that are due. On the periodic timer, aborts late
+  // transactions, resends messages, expires read locks and asks for overdue decisions.
   void on(const TimerFired& fired);
+  // Marks a completed disk write as durable, and sends the messages that waited for it.
   void on(const Persisted& persisted);
+  // Sends the message. One to this node itself skips the network and is handled later in this step.
   void send(Place dest, PeerMessage message);
-  // Traces the event and adds it to `deeds()`.
+  // Writes a protocol event, such as a vote or a commit, to the trace, and adds it to `deeds()` for
+  // the invariant checks.
   void note(Deed deed);
   // Returns the node that stores the account.
   Place home_of(Account account) const { return static_cast<Place>(account % std::ssize(nodes_)); }
+  // Returns the time `ms` milliseconds from now.
   NodeTime after(std::int64_t ms) const { return now_ + std::chrono::milliseconds(ms); }
 
   // client_requests.cpp
+  // Starts a transaction for a client's request. Replies with an error if the request is invalid or
+  // the node is still starting.
   void on_request(const Message& message);
   void answer_ok(const Task& task);
-  // Replies with the error for `why`; `Answer::yes` means a timeout, and `repeated` gets a success.
+  // Sends the client the error for an abort with reason `why`, where `Answer::yes` means that the
+  // votes timed out. For `Answer::repeated` it sends a success, as the request took effect earlier.
   void answer_refused(const Task& task, Answer why);
 
   // coordinator.cpp
   // Starts one attempt at the request under a new TxId, and sends its first messages.
   void begin(Task task);
+  // Builds the Prepare message for one participant, with only the writes to its accounts.
   Prepare prepare_for(Place participant, const TxId& tx, const Attempt& attempt) const;
   // Sends the current stage's message to the participants that have not replied.
   void send_missing(const TxId& tx, Attempt& attempt);
@@ -181,22 +198,29 @@ class BankNode final : public Node {
   void on_retry_timer();
   // Aborts the undecided transactions that are past their deadlines.
   void give_up_late(std::map<TxId, Attempt>& attempts);
+  // Resends the unanswered messages of each transaction whose resend interval has passed.
   void send_again(std::map<TxId, Attempt>& attempts);
   // Returns whether the attempt is past its deadline and still undecided.
   bool is_late(const Attempt& attempt) const;
   // Records a participant's reply and returns its transaction, or null if no reply was expected.
   Attempt* take_answer(Place from, const TxId& tx, Stage stage);
+  // Counts a participant's vote. A no aborts the attempt; the last yes logs the commit decision,
+  // which is announced once it is durable.
   void handle(Place from, const Vote& message);
+  // Counts a participant's acknowledgement of a commit, and forgets the transaction after the last.
   void handle(Place from, const Acknowledge& message);
 
   // participant.cpp
+  // Returns a request for exclusive locks on the accounts that the Prepare writes.
   static LockRequest locks_of(const Prepare& prepare);
-  // Requests the locks, and calls `on_turn` now or when the wait ends.
+  // Requests the locks for a Prepare, or for a read if `prepare` is empty. The transaction
+  // continues in `on_turn` when they are granted or denied, which may be at once.
   void lock(LockRequest request, std::optional<Prepare> prepare);
   // Continues a prepare (or a read, if `prepare` is empty) whose locks were granted or denied.
   void on_turn(const TxId& tx, const std::optional<Prepare>& prepare, bool is_granted);
-  // Calls `on_turn` for each transaction whose wait for locks has ended.
+  // Resumes each waiting transaction that can now get its locks, or must abort under wait-die.
   void serve_waiters();
+  // Releases the transaction's locks, and resumes the transactions that waited for them.
   void release(const TxId& tx);
   // With the locks held, checks the balances, then votes no or logs the Prepare and votes yes.
   void prepare(const Prepare& message);
@@ -204,27 +228,46 @@ class BankNode final : public Node {
   void turn_down(const TxId& tx, Answer why);
   // Commits or aborts a transaction that is in doubt, and releases its locks.
   void carry_out(const TxId& tx, bool commit);
+  // Locks the accounts and votes on the transaction. A duplicate Prepare is not executed again.
   void handle(Place from, const Prepare& message);
+  // Commits or aborts the transaction as decided, and acknowledges a commit once it is durable.
   void handle(Place from, const Decide& message);
 
   // reads.cpp
   // Sends the local balances to a read that has got its locks, and sets when they expire.
   void grant_read(const TxId& tx);
+  // Releases the shared locks of reads that have held them past their time limit.
   void expire_grants();
+  // Takes shared locks on all local accounts for a read, and replies with the balances or a
+  // conflict.
   void handle(Place from, const ReadLock& message);
+  // Collects a participant's balances for a read. Once all have arrived, asks the participants to
+  // confirm their locks. A conflict aborts the attempt.
   void handle(Place from, const ReadValues& message);
+  // Tells the coordinator whether the read still holds its original locks, and if so releases them.
   void handle(Place from, const ReadConfirm& message);
+  // Counts a participant's confirmation of its read locks, and sends the client the balances after
+  // the last. A lost lock aborts the attempt.
   void handle(Place from, const ReadConfirmed& message);
+  // Releases the locks of an abandoned read, or cancels its wait for them.
   void handle(Place from, const ReadRelease& message);
 
   // termination.cpp
-  void look_after_doubts();  // asks the coordinator, and later the peers, for overdue decisions
+  // Asks the coordinator for the outcome of each prepared transaction whose decision is overdue.
+  // After several tries it asks the other participants too.
+  void look_after_doubts();
+  // After a restart, takes the locks of the prepared transactions again, and schedules a request
+  // for their outcomes.
   void recover_in_doubt();
+  // Tells a participant that is in doubt the transaction's outcome, if there is one yet. A
+  // coordinator without a record of it answers abort.
   void handle(Place from, const Ask& message);
   // Tells a peer the outcome if it is known. If this node has not voted yes, it aborts first.
   void answer_as_participant(Place to, const TxId& tx);
 
   // persistence.cpp
+  // Replays the log into the ledger, starts a new incarnation and resumes unfinished transactions.
+  // It also rewrites the log file as a snapshot.
   void recover(const DiskImage& disk);
   // Applies the record, buffers it for the disk and returns its log position. With `is_kept` false
   // (a planted bug), it only applies the record and returns 0.

@@ -80,15 +80,20 @@ class Ledger {
  public:
   explicit Ledger(std::size_t max_requests = 4096) : max_requests_(max_requests) {}
 
+  // Returns the node's incarnation number, which grows with every start.
   std::int64_t life() const { return life_; }
+  // Returns the logged lower bound for the node's Lamport clock.
   std::int64_t clock() const { return clock_; }
   const std::map<Account, Money>& balances() const { return balances_; }
   const std::map<TxId, Prepare>& prepared() const { return prepared_; }
   const std::map<TxId, Outcome>& finished() const { return finished_; }
+  // Returns this coordinator's commit decisions that not all participants have acknowledged, each
+  // with its participants.
   const std::map<TxId, std::vector<Place>>& decisions() const { return decisions_; }
   // Returns how many prepares and decisions were ever applied. If a restart finds fewer, one was
   // lost.
   std::int64_t promises() const { return promises_; }
+  // Returns whether the client request with this id is among those recently committed here.
   bool has_done(const std::string& request) const { return requests_.contains(request); }
   // Returns whether `tx` is below its coordinator's low-water mark, and so may be forgotten.
   bool is_over(const TxId& tx) const {
@@ -96,7 +101,8 @@ class Ledger {
     return at != marks_.end() && tx.number < at->second;
   }
 
-  // A record that contradicts what is known changes nothing.
+  // Applies a log record to the state in memory. A record that contradicts that state, such as a
+  // second outcome of a transaction, is ignored.
   void apply(const Record& record) {
     std::visit([this](const auto& typed) { on(typed); }, record);
   }
@@ -127,11 +133,13 @@ class Ledger {
   }
 
  private:
+  // Raises the incarnation number and the Lamport clock to those in the record.
   void on(const Life& record) {
     life_ = std::max(life_, record.life);
     clock_ = std::max(clock_, record.clock);
   }
   void on(const Balance& record) { balances_[record.account] = record.money; }
+  // Raises a coordinator's low-water mark, and forgets its finished transactions below the mark.
   void on(const Mark& record) {
     std::int64_t& known = marks_[record.node];
     if (record.mark <= known) return;
@@ -139,6 +147,8 @@ class Ledger {
     finished_.erase(finished_.lower_bound(TxId{record.node, 0}),
                     finished_.lower_bound(TxId{record.node, record.mark}));
   }
+  // Remembers the id of a committed request to detect duplicates, and evicts the oldest at the
+  // limit.
   void on(const Request& record) {
     if (max_requests_ == 0 || !requests_.insert(record.request).second) return;
     request_order_.push_back(record.request);
@@ -146,23 +156,29 @@ class Ledger {
     requests_.erase(request_order_.front());
     request_order_.pop_front();
   }
+  // Marks the transaction as prepared unless it has finished, and advances the Lamport clock and
+  // its coordinator's low-water mark.
   void on(const Prepare& record) {
     ++promises_;
     on(Mark{record.tx.node, record.mark});
     clock_ = clock_after(clock_, record.age.clock);
     if (!finished_.contains(record.tx)) prepared_.try_emplace(record.tx, record);
   }
+  // Marks the transaction as finished and, for a commit, applies its writes to the balances once.
   void on(const Outcome& record) {
     prepared_.erase(record.tx);
     if (!finished_.try_emplace(record.tx, record).second || !record.commit) return;
     change(record.writes);
     on(Request{record.request});
   }
+  // Keeps a coordinator's commit decision until its End record.
   void on(const Decision& record) {
     ++promises_;
     decisions_[record.tx] = record.participants;
   }
+  // Restores the count of prepares and decisions from a snapshot.
   void on(const Promises& record) { promises_ = record.count; }
+  // Forgets a commit decision that all participants have acknowledged.
   void on(const End& record) { decisions_.erase(record.tx); }
 
   std::size_t max_requests_;

@@ -84,7 +84,8 @@ class LockTable {
     if (a.mode == LockMode::shared && b.mode == LockMode::shared) return false;
     return std::ranges::any_of(a.accounts, [&](Account account) { return b.has(account); });
   }
-  // Applies the wait-die rule to the request and the current holders.
+  // Applies wait-die without changing the table: returns `granted` if no holder conflicts with the
+  // request, `waits` if only younger ones do, and otherwise `dies`.
   LockResult check_holders(const LockRequest& request) const {
     LockResult result = LockResult::granted;
     for (const LockRequest& holder : holding_) {

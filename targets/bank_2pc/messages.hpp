@@ -43,6 +43,7 @@ struct TxId {
 };
 // Formats an id. "n2-1.7" is the seventh transaction of n2's first incarnation.
 std::string to_text(const TxId& id);
+// Returns the first transaction number of a coordinator's incarnation `life`.
 constexpr std::int64_t first_number_of_life(std::int64_t life) { return (life << 32) + 1; }
 
 // A transaction's timestamp for wait-die: its Lamport clock, then the id of its first attempt.
@@ -95,6 +96,7 @@ enum class Answer : std::uint8_t {
   refused,       // this participant has promised never to commit it
 };
 
+// Returns whether the items' keys strictly increase, so a duplicate gives false.
 template <typename Items, typename Key = std::identity>
 bool is_ascending(const Items& items, Key key = {}) {
   return std::ranges::adjacent_find(items, std::ranges::greater_equal(), key) == items.end();
@@ -114,6 +116,7 @@ struct Prepare {
                  field("mark", &Prepare::mark, 0, largest_number),
                  field("participants", &Prepare::participants, 0, max_node_index),
                  field("request", &Prepare::request), field("writes", &Prepare::writes));
+  // Returns whether `participants` and `writes` are both non-empty and strictly ascending.
   bool is_sound() const {
     return !participants.empty() && is_ascending(participants) && !writes.empty() &&
            is_ascending(writes, &Write::account);
@@ -164,6 +167,7 @@ struct ReadValues {
       std::tuple(field("tx", &ReadValues::tx), field("answer", &ReadValues::answer),
                  field("grant", &ReadValues::grant, 0, largest_number),
                  field("balances", &ReadValues::balances));
+  // Returns whether the balances are sorted by account, without duplicates.
   bool is_sound() const { return is_ascending(balances, &Balance::account); }
 };
 // The second round, sent once all values have arrived: the receiver confirms that it has held the
@@ -196,7 +200,7 @@ using PeerBody = StructBody<PeerMessage>;
 
 }  // namespace faultrig::bank_2pc
 
-// Specialised to compute the digest that stored runs contain.
+// Wraps a peer message and hashes it. It is specialised so that the hash matches stored runs.
 template <>
 faultrig::StructBody<faultrig::bank_2pc::PeerMessage>::StructBody(bank_2pc::PeerMessage message);
 

@@ -28,6 +28,7 @@ class ChainView {
       : quorum_(quorum), heeds_votes_(heeds_votes) {}
 
   const Block* find(BlockId id) const;
+  // Stores the block and, if it is new, runs the fork choice again.
   void add(const Block& block);
   // Follows parent links from `id` and returns the first unknown block, if there is one.
   std::optional<BlockId> first_missing_ancestor(BlockId id) const;
@@ -35,6 +36,7 @@ class ChainView {
   void add_vote(Place voter, const Vote& vote);
 
   BlockId head() const { return head_; }
+  // Returns the block's height, or 0 for the genesis block or an unknown one.
   std::int64_t height(BlockId id) const { return find(id) == nullptr ? 0 : find(id)->height; }
   const Checkpoint& final_checkpoint() const { return final_; }
   // Returns the ancestor of `id` at `height`, or nullopt if a block on the way is unknown.
@@ -45,6 +47,8 @@ class ChainView {
   std::optional<Vote> next_vote() const;
 
  private:
+  // Sets the head to the tip of the longest chain through the highest justified checkpoint, or of
+  // any chain if votes are ignored. The higher block id breaks a tie.
   void choose_head();
   // Justifies the target of each link with a quorum, and updates the finalized checkpoint and head.
   void justify();

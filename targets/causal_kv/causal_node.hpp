@@ -76,6 +76,7 @@ class CausalNode final
       : ClusterNode(!bugs.has(Bug::bcast_ack_before_store), "causal.log"),
         config_(std::move(config)),
         bugs_(bugs) {}
+  // Returns a one-line summary of the node's current state.
   std::string describe() const override;
 
   // For invariants and tests.
@@ -85,6 +86,7 @@ class CausalNode final
   // Returns the length of the log prefix that is visible to clients and believed to be durable.
   std::size_t shown() const { return shown_; }
   const Store& store() const { return store_; }
+  // Returns how many received writes are waiting for their causal predecessors.
   std::size_t buffered() const { return buffered_.size(); }
   // Returns the number of anti-entropy exchanges completed since the node started.
   std::uint64_t exchanges() const { return exchanges_; }
@@ -94,40 +96,56 @@ class CausalNode final
 
  private:
   friend ClusterNode;
+  // Rebuilds the store from the log on disk, and starts the anti-entropy timer.
   void on_start(const Start& start);
   // Makes a durable write visible and, if it is local, acknowledges and broadcasts it.
   void on_safe(const SharedWrite& write, const std::optional<Message>& request);
+  // Appends the write to the log in memory and queues it for the disk. The client's `request`, if
+  // any, is acknowledged once the write is durable.
   void append(const SharedWrite& write, std::optional<Message> request = std::nullopt);
   // Makes the first `end` writes of the log visible to clients.
   void show(std::size_t end);
 
   // client_requests.cpp
+  // Validates and serves a client's request. Replies with an error if the client's session has seen
+  // writes that are not yet visible here.
   void on_request(const Message& request);
+  // Answers a read of a key, the set or the counter at once, from the local store.
   void read(const Message& request, const Value& body);
+  // Logs the client's change as a new local write, which is acknowledged and broadcast once
+  // durable.
   void write(const Message& request, Change change);
   void acknowledge(const Message& request, const Write& write);
   // Returns the clock of the writes that a new local write depends on, durable or not.
   VectorClock dependencies() const;
+  // Returns the Lamport timestamp for a new local write: one above the highest in the log.
   Stamp next_stamp() const;
   // Replies, and adds the clock of the visible writes if the request has a `seen` field.
   void answer_session(const Message& request, Value::Map body);
 
   // broadcast.cpp
+  // Delivers a peer's broadcast write, or buffers it until its causal predecessors have arrived.
   void handle(NodeIndex from, const NewWrite& message);
   // Delivers a peer's write, buffers it until it is deliverable, or drops it if it is known or the
   // buffer is full.
   void receive(const SharedWrite& write);
   // Returns whether the write is the next one from its origin (FIFO order).
   bool is_next(const Write& write) const;
+  // Returns whether the write is the next from its origin and all its dependencies are in the log.
   bool is_deliverable(const Write& write) const;
   // Appends a peer's write to the log; clients see it only once it is durable.
   void deliver(const SharedWrite& write);
   void deliver_buffered();
 
   // anti_entropy.cpp
+  // Starts an anti-entropy exchange with the next peer in turn, and sets the timer again.
   void on_timer(TimerId timer);
+  // Sends the peer this node's vector clock, which asks it for the writes that are missing here.
   void send_digest(NodeIndex peer);
+  // Replies to a peer's vector clock with a batch of the durable writes that the peer lacks.
   void handle(NodeIndex from, const Digest& message);
+  // Receives a batch of writes from anti-entropy, and asks for the next if there is one. After the
+  // last requested batch, sends the peer the writes that it lacks in turn.
   void handle(NodeIndex from, const Missing& message);
   // Returns a batch of the writes that a peer with this clock lacks.
   MissingWrites missing_at(const VectorClock& clock) const;

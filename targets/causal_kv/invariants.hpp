@@ -21,14 +21,20 @@ namespace faultrig::causal_kv {
 
 class Invariants final : public ClusterObserver {
  public:
-  // The nodes must be CausalNodes.
+  // Checks the new writes, the vector clock and the visible values of the node that stepped. The
+  // nodes must be CausalNodes.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override;
+  // Remembers a client's update, so that `on_reply` can check its acknowledgement.
   void on_request(const Message& request) override;
+  // Reports a violation if a node acknowledges an update that is not yet visible on it.
   void on_reply(const Message& reply) override;
-  // Nodes agree when they show the same writes, and the same values.
+  // Describes the first difference in the running nodes' visible writes or values. Returns an empty
+  // string if they have converged.
   std::string disagreement(std::span<const Node* const> nodes) const override {
     return first_difference(nodes).words;
   }
+  // Returns a node that lacks a write that is visible on another, or an empty name if none is
+  // found.
   NodeName lagging_node(std::span<const Node* const> nodes) const override {
     return first_difference(nodes).behind;
   }
@@ -39,6 +45,8 @@ class Invariants final : public ClusterObserver {
     std::string words;
     NodeName behind;
   };
+  // Describes the first difference in the running nodes' visible writes or values, and names the
+  // node that lags, if one does. Both fields are empty if the nodes agree.
   Difference first_difference(std::span<const Node* const> nodes) const;
 
   // A write as its origin logged it.
@@ -67,18 +75,25 @@ class Invariants final : public ClusterObserver {
     Seen& seen;
   };
 
-  // Handles a node's start: calls `check_survived`, and rebuilds `seen` from the recovered log.
+  // Checks that a starting node has lost no acknowledged or visible write, and rebuilds `step.seen`
+  // from its recovered log.
   void begin_life(const Step& step);
   // Applies the newly visible writes to the expected store, and compares the node's store with it.
   void follow_shown(const Step& step);
   // Checks that the node has every write that its last anti-entropy peer reported.
   void check_exchange(const Step& step);
 
-  // These check a write that the node has just logged. `step.seen` does not include it yet. They
-  // are in invariant_checks.cpp.
+  // Records a write that the node has just created, and checks its sequence number and
+  // dependencies. Here and in the next three checks, `step.seen` does not include the write yet.
   void check_own(const Step& step, const SharedWrite& write);
+  // Checks that a new local write depends on everything in its node's log and has a higher
+  // timestamp.
   void check_dependencies(const Step& step, const Write& write);
+  // Checks that a write just delivered from a peer matches what its origin created, is not a
+  // duplicate, and arrives in causal order.
   void check_delivered(const Step& step, const SharedWrite& write);
+  // Reports a violation if the node delivers the write before one of its true dependencies,
+  // `after`.
   void check_order(const Step& step, const Write& write, const VectorClock& after);
 
   // Checks that a restart has lost no write that must be durable.

@@ -16,13 +16,15 @@ namespace faultrig::causal_kv {
 // the same values. Cost: O(log keys) per operation; the digest is updated incrementally.
 class Store {
  public:
-  // Applies the write under the conflict rule. A delta that is applied twice counts twice.
+  // Applies the write: sets a register if it wins by last-writer-wins, adds a set element, or adds
+  // a delta to the counter. A delta that is applied twice counts twice.
   void apply(const SharedWrite& write);
   // Overwrites the key, ignoring the conflict rule.
   void put(const SharedWrite& write);
   // Returns the key's winning write, or null if the key was never written.
   const Write* find(const Value& key) const;
 
+  // Returns the number of register keys; set elements do not count.
   std::size_t size() const { return entries_.size(); }
   // Returns a hash of the contents that does not depend on the order of the writes.
   std::uint64_t digest() const;
@@ -64,6 +66,7 @@ class WriteLog {
 
   // Returns the vector clock of the writes in the log.
   const VectorClock& clock() const { return clock_; }
+  // Returns whether the log's vector clock covers the write.
   bool has(const Write& write) const { return write.sequence <= clock_[write.origin]; }
   // Returns the highest Lamport timestamp, or 0 if the log is empty.
   Stamp latest_stamp() const { return latest_stamp_; }

@@ -32,6 +32,7 @@ class VectorClock {
   std::size_t size() const { return counts_.size(); }
   Sequence operator[](NodeIndex node) const { return counts_[node]; }
   void set(NodeIndex node, Sequence count) { counts_[node] = count; }
+  // Sets the node's entry to `count` if that is higher.
   void raise(NodeIndex node, Sequence count) { counts_[node] = std::max(counts_[node], count); }
   // Takes the element-wise maximum.
   void raise(const VectorClock& other) {
@@ -42,7 +43,7 @@ class VectorClock {
     return std::ranges::equal(counts_, other.counts_, std::ranges::greater_equal());
   }
 
-  // "[3,0,5]"
+  // Formats the clock as "[3,0,5]".
   std::string to_string() const { return to_value().to_string(); }
   std::uint64_t digest() const { return field_digest(counts_); }
   Value to_value() const { return field_value(counts_); }

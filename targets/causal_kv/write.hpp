@@ -53,6 +53,7 @@ struct Write {
 // Writes are immutable, so logs, messages and stores share one object.
 using SharedWrite = std::shared_ptr<const Write>;
 
+// Returns whether `one` wins by last-writer-wins: by a higher timestamp, then a higher origin.
 bool wins_over(const Write& one, const Write& other);
 
 // Returns the id that a client gets for a write of kind `id`.

@@ -12,6 +12,7 @@ using Position = std::int64_t;
 inline constexpr int ring_bits = 16;
 inline constexpr Position ring_size = Position{1} << ring_bits;
 
+// Hashes a node or a key to its position on the ring.
 template <typename Thing>
 Position position_of(const Thing& thing) {
   return static_cast<Position>(stable_hash(thing) % ring_size);

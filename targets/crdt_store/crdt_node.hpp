@@ -90,6 +90,7 @@ struct PendingAck {
 class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, PendingAck> {
  public:
   explicit CrdtNode(Config config = {}, BugSet bugs = {});
+  // Returns a one-line summary of the node's current state.
   std::string describe() const override;
 
   // Returns the state that clients see.
@@ -97,15 +98,25 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Pend
 
  private:
   friend ClusterNode;
+  // Rebuilds the CRDTs from the log on disk, and starts the anti-entropy timer.
   void on_start(const Start& start);
+  // Runs anti-entropy with the next peer in turn: sends it unacknowledged state, or in op-based
+  // replication this replica's vector clock.
   void on_timer(TimerId timer);
+  // Applies a record that has become durable, and acknowledges it to the waiting client or peer. A
+  // local operation is also broadcast.
   void on_safe(const LogRecord& record, const PendingAck& waiting);
+  // Applies a durable delta or operation to the visible state, and keeps it for peers that lack it.
   void apply_record(const LogRecord& record);
+  // Returns the merge rules that the options and planted bugs select.
   MergeRules rules() const;
 
   // Client requests
+  // Answers a client's read at once, or logs its update, which is acknowledged once durable.
   void on_request(const Message& message);
   void read(const Message& request, const Value& body);
+  // Parses a client's write, add or delete, and fills in the visible tags that it removes. Returns
+  // nullopt for any other or malformed request.
   std::optional<Update> parse_update(const Value& body) const;
 
   // State-based replication
@@ -115,16 +126,26 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Pend
   void merge_delta(const Objects& delta);
   // Sends the deltas that the peer has not acknowledged, or the full state before its first Ack.
   void send_state(Place peer);
+  // Logs the part of a peer's state that is new here, to be merged and acknowledged once durable.
+  // If nothing is new, it acknowledges at once.
   void handle(Place from, const State& message);
+  // Records up to which delta the peer has acknowledged, so that those are not sent again.
   void handle(Place from, const Ack& message);
 
   // Op-based replication
+  // Logs a client's update as a new operation, to be applied, acknowledged and broadcast once
+  // durable.
   void begin_operation(Update update, const Message& request);
+  // Logs a peer's operation, or buffers it until its causal predecessors have arrived.
   void handle(Place from, const OperationBroadcast& message);
+  // Replies to a peer's vector clock with a batch of the operations that it lacks, if any.
   void handle(Place from, const Digest& message);
+  // Receives the operations that anti-entropy has fetched, and logs them in causal order.
   void handle(Place from, const Missing& message);
   // Buffers a peer's operation unless it is known, and logs all that have become deliverable.
   void receive(const Operation& operation);
+  // Returns whether the operation is the next from its origin and all its dependencies are
+  // delivered.
   bool is_deliverable(const Operation& operation) const;
   void apply(const Operation& operation);
 

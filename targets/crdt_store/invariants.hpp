@@ -18,9 +18,12 @@ namespace faultrig::crdt_store {
 
 class Invariants final : public ClusterObserver {
  public:
+  // Checks that no replica has a higher count for a node than that node itself, and that the node
+  // that stepped has not lost set elements or deletions.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override;
   void on_request(const Message&) override {}
   void on_reply(const Message&) override {}
+  // Describes a difference between two running replicas, or returns an empty string if all agree.
   std::string disagreement(std::span<const Node* const> nodes) const override;
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
 

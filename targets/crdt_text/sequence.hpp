@@ -41,8 +41,10 @@ class Sequence {
   explicit Sequence(BugSet bugs = {}) : bugs_(bugs) {}
   // Returns whether the word is known. An edit may be applied once its `at` is.
   bool has(const WordId& name) const;
+  // Inserts the edit's words after `edit.at`, or marks that word as deleted if the edit has none.
   void apply(const Edit& edit);
 
+  // Returns the words that are not deleted, in document order.
   std::vector<std::string> text() const;
   // Returns the id of the index-th visible word, counting from 1. Returns the last word's id if
   // there are fewer, and `beginning` for 0.
@@ -54,6 +56,7 @@ class Sequence {
     std::string text;
     bool is_erased = false;
   };
+  // Inserts the word after `left`, and after any words with higher ids that directly follow it.
   void insert_after(const WordId& left, Word word);
 
   BugSet bugs_;

@@ -22,12 +22,15 @@ class Invariants final : public ClusterObserver {
  public:
   explicit Invariants(DynamoConfig config = {}) : config_(config) {}
 
-  // The nodes must be DynamoNodes.
+  // Checks the versions that the node created, the changes to its disk and the requests that it
+  // answered in this step. The nodes must be DynamoNodes.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override;
+  // For a read, records the client's acknowledged writes of the key, to check read-your-writes
+  // later.
   void on_request(const Message& request) override;
   void on_reply(const Message&) override {}
-  // Nodes agree when all owners of a key have the same values, no hint waits, and nothing that was
-  // acknowledged is missing.
+  // Describes why the running nodes have not converged: their memberships or replicas differ, a
+  // hint is undelivered, or an acknowledged write is missing. Returns an empty string otherwise.
   std::string disagreement(std::span<const Node* const> nodes) const override;
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
 
@@ -36,7 +39,9 @@ class Invariants final : public ClusterObserver {
   struct Held {
     std::map<std::optional<NodeIndex>, Versions> copies{{std::nullopt, {}}};  // by Slot::owner
     Context had;  // every version that its own replica ever held, with their causal pasts
+    // Returns the versions in the node's own replica, without hints.
     const Versions& own() const { return copies.at(std::nullopt); }
+    // Returns whether the replica or any hint has this version or one that supersedes it.
     bool covers(const Version& version, Conflict conflict) const;
   };
   struct Expected {  // a version that a read must reflect, because its client wrote it
@@ -45,8 +50,14 @@ class Invariants final : public ClusterObserver {
   };
 
   // Checks of the durable data, in invariant_checks.cpp.
+  // Updates the observer's copy of the node's durable versions, and checks that none was lost or
+  // resurrected.
   void follow_disk(const DynamoNode& node);
+  // Reports each version in `before` that is gone from `now` without having been superseded, handed
+  // off or safely garbage-collected.
   void check_lost(const DynamoNode& node, const Value& key, const Held& before, Held& now);
+  // Reports the violation for a version that the node has lost from its replica, or from its hint
+  // for `owner` if that is set.
   void report_lost(const DynamoNode& node, const Value& key, std::optional<NodeIndex> owner,
                    const Version& version, const Held& before, const Held& now);
   // Returns whether `version` is a tombstone. Reports a violation if a node still has what it
@@ -62,6 +73,8 @@ class Invariants final : public ClusterObserver {
   bool is_deleted(const Value& key, const Version& version) const;
 
   // Checks of client requests, in the same file.
+  // Checks that a write's new version supersedes all that its writer had seen, and that an add
+  // keeps all set elements. Remembers the version if it is a tombstone.
   void check_made(const DynamoNode& node, const Operation& operation);
   // Notes which of the versions that a read must reflect are on the coordinator's own disk.
   void on_begun(const DynamoNode& node, const Message& request);

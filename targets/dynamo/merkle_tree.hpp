@@ -20,7 +20,7 @@ class MerkleTree {
   static constexpr std::size_t leaf_level = 2;
   static constexpr std::size_t leaves = fan_out * fan_out;
 
-  // Uses a different hash from the ring's.
+  // Returns the index of the leaf that holds the key. The hash differs from the ring's.
   static std::size_t leaf_of(const Value& key) { return combine(stable_hash(key), 1) % leaves; }
   // Returns the number of tree nodes on a level. The root is level 0.
   static constexpr std::size_t width(std::size_t level) {

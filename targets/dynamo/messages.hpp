@@ -108,6 +108,6 @@ using PeerBody = StructBody<PeerMessage>;
 
 }  // namespace faultrig::dynamo
 
-// Specialised to compute the digest that stored runs contain.
+// Wraps a peer message and hashes it. It is specialised so that the hash matches stored runs.
 template <>
 faultrig::StructBody<faultrig::dynamo::PeerMessage>::StructBody(dynamo::PeerMessage message);

@@ -30,6 +30,7 @@ inline std::int64_t count_of(const Members& members) {
 inline bool knows_more(const Members& one, const Members& other) {
   return !std::ranges::equal(one, other, std::ranges::less_equal());
 }
+// Merges another view of the membership into `members`; each node's higher change count wins.
 inline void merge(Members& members, const Members& others) {
   std::ranges::transform(members, others, members.begin(), std::ranges::max);
 }

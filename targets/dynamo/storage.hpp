@@ -53,6 +53,7 @@ struct Kept {
 // Appends a record with the node's incarnation and clock.
 void append_identity(std::string& out, const Kept& kept);
 void append_members(std::string& out, const Members& members);
+// Appends a log record with all versions of one replica or hint. Empty `versions` remove that copy.
 void append_copy(std::string& out, const Slot& slot, const Versions& versions);
 
 // Loads the longest valid prefix of any bytes into `kept`, and returns the torn tail, if any.

@@ -36,6 +36,7 @@ inline constexpr std::int64_t most_nodes = 1024;
 inline constexpr std::int64_t largest_number = std::int64_t{1} << 53;
 inline constexpr std::int64_t largest_heard = largest_number / 2;
 
+// Returns the id under which incarnation `life` of a node appears in version vectors.
 constexpr Actor actor_of(NodeIndex node, std::int64_t life) {
   return life * most_nodes + static_cast<std::int64_t>(node);
 }
@@ -59,7 +60,7 @@ class Context {
   void cut_to(std::size_t runs);
 
   std::uint64_t digest() const;
-  // [[actor, first, last], ...]
+  // Encodes the context as a list of counter ranges: [[actor, first, last], ...].
   Value to_value() const { return field_value(runs_); }
   static std::optional<Context> from_value(const Value& value);
 
@@ -67,7 +68,10 @@ class Context {
 
  private:
   using Run = std::tuple<Actor, Counter, Counter>;  // actor, first counter, last counter
+  // Returns whether the context contains this whole range of one actor's counters.
   bool has(const Run& wanted) const;
+  // Adds a range of one actor's counters, and merges it with the ranges that it touches or
+  // overlaps.
   void add_run(Run run);
 
   std::vector<Run> runs_;  // sorted and disjoint
@@ -84,6 +88,7 @@ struct Version {
   Value value;               // nil for a tombstone
   std::uint64_t digest = 0;  // cached hash of the fields above
 
+  // Creates a version whose causal past is `seen`. Without `contents` it is a tombstone.
   Version(Dot name, Context seen, Stamp time, std::optional<Value> contents);
   std::string to_string() const;  // "3.2=5" or "4.1=deleted"
 };
@@ -91,6 +96,8 @@ struct Version {
 // Versions are immutable, so stores, hints and messages share one object.
 using SharedVersion = std::shared_ptr<const Version>;
 
+// Returns whether `one` replaces `other`: under `lww` by a higher timestamp and then dot, and
+// otherwise by having `other` in its causal past.
 bool supersedes(const Version& one, const Version& other, Conflict conflict);
 
 // Returns the sorted union of sibling sets. A value that is not a list counts as empty.
@@ -108,17 +115,21 @@ class Versions {
   void add(const Versions& other, Conflict conflict);
   // Returns whether the set has this version or one that supersedes it.
   bool covers(const Version& version, Conflict conflict) const;
+  // Returns whether every version of `other` is in this set or superseded by one in it.
   bool covers(const Versions& other, Conflict conflict) const;
   bool empty() const { return versions_.empty(); }
   std::size_t size() const { return versions_.size(); }
   auto begin() const { return versions_.begin(); }
   auto end() const { return versions_.end(); }
   const SharedVersion& front() const { return versions_.front(); }
-  bool is_deleted() const;            // only tombstones, at least one
+  // Returns whether the set is non-empty and has only tombstones.
+  bool is_deleted() const;
   std::vector<Value> values() const;  // without tombstones, ordered by dot
-  Context context() const;            // all the dots and their causal pasts
-  Stamp latest_stamp() const;         // 0 if empty
-  std::uint64_t digest() const;       // 0 if empty
+  // Returns the causal context that covers all these versions and everything their writers had
+  // seen.
+  Context context() const;
+  Stamp latest_stamp() const;    // 0 if empty
+  std::uint64_t digest() const;  // 0 if empty
   std::string to_string() const;
   Value to_value() const;
   // Returns nullopt if the value is malformed or has a timestamp above `latest`.

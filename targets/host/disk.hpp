@@ -37,6 +37,8 @@ class Disk {
   void cut_at_lost_sectors() const;
   // Returns the contents of all files, for the node's start. Throws EnvironmentError.
   DiskImage read_all() const;
+  // Queues the write for the disk thread and returns at once. Only a write with `sync` is reported
+  // to the `done` callback.
   void submit(DiskWrite write);
 
  private:

@@ -27,8 +27,10 @@ class Flags {
 
   bool wants_help() const { return wants_help_; }
   bool has(const std::string& name) const { return values_.contains(name); }
+  // Returns the flag's value, or `fallback` if it was not given.
   std::string text(const std::string& name, std::string_view fallback = "") const;
-  // Throws UsageError when it is not an integer in [low, high].
+  // Returns the flag's value, or `fallback` if it was not given. Throws UsageError if the value is
+  // not an integer in [low, high].
   std::int64_t integer(const std::string& name, std::int64_t fallback, std::int64_t low,
                        std::int64_t high) const;
   // Parses a value such as "n1=10.0.0.1:7000,n2=...". Throws UsageError.

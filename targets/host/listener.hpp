@@ -27,7 +27,8 @@ inline constexpr std::size_t most_names_of_a_connection = 10000;
 
 class Listener {
  public:
-  // Throws EnvironmentError ("cannot listen on 10.77.1.1:7000: Address already in use").
+  // Listens on `address`, and passes each incoming message for `self` to `deliver`. Throws
+  // EnvironmentError if it cannot listen there.
   Listener(boost::asio::io_context& context, NodeName self, std::set<NodeName> peers,
            const std::string& address, std::function<void(Message)> deliver);
   ~Listener();

@@ -27,6 +27,8 @@ class Mail {
        std::function<void(Message)> deliver);
   // Starts connecting to the other nodes. Call it before `send`.
   void connect();
+  // Counts the message and routes it to a peer, this node, a Maelstrom service or a client. All but
+  // those to clients are delayed by the configured latency.
   void send(const Message& message);
   // Logs a problem with the node's program, and keeps it for the run's report.
   void warn(const std::string& text);
@@ -39,10 +41,15 @@ class Mail {
     std::function<void()> act;
   };
 
+  // Passes an incoming message to the node, after the configured latency if a service sent it.
+  // Greetings from the runner or a service are answered here instead.
   void receive(Message message);
-  // Sends the node's status to the runner, or the queued messages to the service, of this name.
+  // Answers a greeting from `name`: the runner gets the node's status, and a Maelstrom service gets
+  // the messages that were queued for it.
   void on_greeting(const std::string& name);
+  // Sends the message to a Maelstrom service, or queues it, up to a limit, until that connects.
   void to_service(const Message& message);
+  // Runs `act` after the configured network latency, or at once if there is none.
   void after_latency(std::function<void()> act);
   void arm_delay_timer();
 

@@ -27,8 +27,10 @@ class PeerLinks {
   PeerLinks(boost::asio::io_context& context, NodeName self,
             const std::map<NodeName, std::string>& peers, std::uint64_t seed);
   ~PeerLinks();
+  // Returns whether `name` is a configured peer, connected or not.
   bool knows(const NodeName& name) const { return links_.contains(name); }
-  // Sends one line, which is given without its newline.
+  // Queues the line for the peer and adds a newline. It is silently dropped if the peer is unknown,
+  // its connection has broken or its queue is full.
   void send(const NodeName& dest, const std::string& line);
 
  private:

@@ -47,7 +47,8 @@ bool answers_init(const Message& message);
 // The log line that marks the node as ready.
 inline constexpr const char* says_ready = "the program has answered init";
 
-// Runs until SIGTERM and returns 0, or prints a fatal error and returns 1.
+// Relays messages between the network and a Maelstrom program's standard input and output. Returns
+// 0 on SIGTERM, or prints a fatal error and returns 1.
 int run_plain_program(PlainProgram program, const HostOptions& options);
 
 }  // namespace faultrig::host

@@ -25,6 +25,7 @@ class TraceFile {
   TraceFile(const TraceFile&) = delete;
   TraceFile& operator=(const TraceFile&) = delete;
 
+  // Buffers one event as a JSON line with the next sequence number. `flush` writes it.
   void add(NodeTime now, const std::string& event, const Value& fields);
   // Writes the buffered lines. A failure does not stop the node: it is logged once, and the lost
   // lines show up as a gap in `seq`.

@@ -32,6 +32,7 @@ using Place = NodeNumber;  // an index into the cluster's list of nodes
 template <typename Derived, typename PeerMessage, typename Record, typename Context>
 class ClusterNode : public Node {
  public:
+  // Passes one input to the derived node's handler, and then submits new log records to the disk.
   void step(const Clocks& clocks, const Input& input, Effects& effects) final {
     effects_ = &effects;
     clocks_ = clocks;
@@ -62,7 +63,9 @@ class ClusterNode : public Node {
   Place cluster_size() const { return static_cast<Place>(nodes_.size()); }
 
  protected:
+  // Returns the node's monotonic time at the current step.
   NodeTime now() const { return clocks_.monotonic; }
+  // Returns the node's wall-clock time at the current step.
   NodeTime wall() const { return clocks_.wall; }
 
   // Calls `take` for each record in the log, in order. Returns a random generator that differs
@@ -122,6 +125,8 @@ class ClusterNode : public Node {
 
   Derived& derived() { return static_cast<Derived&>(*this); }
 
+  // Passes a peer's message to the derived node's `handle`, and a client's request to its
+  // `on_request`. A request with no integer `msg_id` or too deep a nesting gets an error.
   void receive(const MessageReceived& received) {
     const Message& message = received.message;
     const Place from = received.from != no_node
@@ -142,7 +147,7 @@ class ClusterNode : public Node {
       derived().on_request(message);
     }
   }
-  // Calls on_safe() for each entry, in order.
+  // Tells the derived node that these log records are durable, by calling its on_safe() for each.
   void act_on(std::vector<typename DurableLog<Record, Context>::Entry>&& safe) {
     for (auto& entry : safe) derived().on_safe(std::move(entry.record), std::move(entry.context));
   }

@@ -70,6 +70,7 @@ class DurableLog {
     effects.persist({++last_, DiskWrite::Kind::replace, file_, std::move(whole), true});
   }
 
+  // Queues a record for the next `write_out`. `context` is handed back with it once it is durable.
   void add(Record record, Context context = {}) {
     waiting_.push_back({std::move(record), std::move(context)});
   }

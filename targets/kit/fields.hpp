@@ -49,6 +49,7 @@ struct FieldOf {
   std::int64_t high = largest_field;
 };
 
+// Declares a member to serialise under `name`. Decoding rejects integers outside [low, high].
 template <typename Struct, typename T>
 constexpr FieldOf<Struct, T> field(std::string_view name, T Struct::*member, std::int64_t low = 0,
                                    std::int64_t high = largest_field) {
@@ -76,6 +77,7 @@ std::optional<T> field_from(const Value& value, std::int64_t low = 0,
                             std::int64_t high = largest_field) {
   return FieldForm<T>::from(value, low, high);
 }
+// Returns a hash of `content` that is the same in every run.
 template <typename T>
 std::uint64_t field_digest(const T& content) {
   return FieldForm<T>::digest(content);
@@ -191,6 +193,7 @@ struct FieldForm<std::map<K, V>> : FieldFormOfRange<std::map<K, V>, std::pair<K,
 template <HasFields T>
 struct FieldForm<T> {
   static Value to(const T& content) { return Value(map_of(content)); }
+  // Encodes each declared field of the struct under its name.
   static Value::Map map_of(const T& content) {
     Value::Map map;
     map.reserve(std::tuple_size_v<decltype(T::fields)> + 1);  // one more for `type`
@@ -201,6 +204,8 @@ struct FieldForm<T> {
         T::fields);
     return map;
   }
+  // Decodes the struct from a map. Returns nullopt if a field is missing or invalid, or if the
+  // struct's own `is_sound` rejects it.
   static std::optional<T> from(const Value& value, std::int64_t = 0, std::int64_t = 0) {
     T content;
     const bool is_good = std::apply(
@@ -223,6 +228,7 @@ struct FieldForm<T> {
   }
 
  private:
+  // Decodes one field from `map` into `content`. Returns false if it is missing or invalid.
   template <typename M>
   static bool take(T& content, const Value& map, const FieldOf<T, M>& one) {
     const Value* value = map.find(one.name);
@@ -252,6 +258,7 @@ struct BodyReader;
 template <HasFields... Structs>
 struct BodyReader<std::variant<Structs...>> {
   using PeerMessage = std::variant<Structs...>;
+  // Decodes the struct that the body's `type` names. Returns nullopt if it is unknown or invalid.
   static std::optional<PeerMessage> read(const Value& body) {
     std::optional<PeerMessage> message;
     const std::string type = body.string_or("type", "");
@@ -309,6 +316,7 @@ struct ListPart {
   T& part;
   std::int64_t low;
   std::int64_t high;
+  // Decodes `value` into `part`. Returns false, and leaves `part` unchanged, if it is invalid.
   bool take(const Value& value) const {
     std::optional<T> read = field_from<T>(value, low, high);
     if (!read) return false;
@@ -364,6 +372,7 @@ struct FieldForm<T> {
   static std::uint64_t digest(const T& content) { return field_digest(parts_of(content)); }
 
  private:
+  // Returns a tuple with copies of the struct's declared fields.
   static auto parts_of(const T& content) {
     return std::apply([&](const auto&... each) { return std::tuple(content.*each.member...); },
                       T::fields);

@@ -40,6 +40,7 @@ class WaitingClients {
     clients_.emplace(++last_, std::pair(client, now));
     return last_;
   }
+  // Removes and returns the client request forwarded under this number, or nullopt if none waits.
   std::optional<Message> take(std::int64_t number) {
     const auto client = clients_.find(number);
     if (client == clients_.end()) return std::nullopt;

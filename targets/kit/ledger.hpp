@@ -47,6 +47,7 @@ struct Votes {
   static constexpr auto fields = std::tuple(field("ballot", &Votes::ballot),
                                             field("voters", &Votes::voters, 0, max_per_count));
 
+  // Returns the sum of the voters' weights.
   std::int64_t weight() const;
 };
 using CatchUpRequest = NumberMessage<"behind">;  // requests the decisions from this height on
@@ -65,13 +66,15 @@ class Ledger {
  public:
   // Picks a random starting number for requests. Call it whenever the node starts.
   void begin(Random& rng) { clients_.begin(rng); }
-  std::int64_t height() const { return std::ssize(chain_) + 1; }  // to be decided next
+  // Returns the height of the next block to decide, counting from 1.
+  std::int64_t height() const { return std::ssize(chain_) + 1; }
   std::int64_t last_hash() const { return last_hash_; }
 
   // Remembers the waiting client, and returns its request in the form to broadcast.
   ForwardedRequest register_request(const Message& request, NodeTime now);
   // Adds the request to the pool for future blocks, unless it has been executed.
   void add_pending(const ForwardedRequest& request, NodeTime now);
+  // Returns whether any request is waiting to be put into a block.
   bool has_work() const { return !pending_.empty(); }
   // Returns a block of pending requests, which stay in the pool.
   Block next_block(std::int64_t maker) const;

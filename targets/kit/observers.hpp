@@ -17,12 +17,15 @@ namespace faultrig {
 // one instance.
 class Findings {
  public:
+  // Records the violation, unless its property has been reported before.
   void report(Violation violation) {
     if (reported_.insert(violation.property).second) violations_.push_back(std::move(violation));
   }
+  // Records a violation of `property`, unless that property has been reported before.
   void report(std::string property, std::string what, std::vector<std::string> circumstances = {}) {
     report({std::move(property), std::move(what), std::move(circumstances)});
   }
+  // Returns whether a violation of this property has been recorded.
   bool has(const std::string& property) const { return reported_.contains(property); }
   const std::vector<Violation>& violations() const { return violations_; }
 
@@ -49,6 +52,8 @@ std::string tell(std::string_view text, const Parts&... parts) {
   return fmt::format(fmt::runtime(text), in_words(parts)...);
 }
 
+// Adds a violation of `property` to `findings` unless it has one. Its message is `text` with each
+// {} replaced by the next part.
 template <typename... Parts>
 void report(Findings& findings, std::string property, std::vector<std::string> circumstances,
             std::string_view text, const Parts&... parts) {

@@ -16,7 +16,8 @@ enum class ReadSubject { key, set, counter };
 ReadSubject keyless_subject(std::string_view workload);
 // Returns the subject given by the read's `key` or `of` field, or nullopt if it has neither.
 std::optional<ReadSubject> subject_of(const Value& read);
-// Returns `body`, with `of` set from `keyless` if it is a read that has neither field.
+// Returns a copy of the request. A read with neither `key` nor `of` gets an `of` field that names
+// `keyless`, if that is the set or the counter.
 Value with_subject(const Value& body, ReadSubject keyless);
 
 }  // namespace faultrig

@@ -26,8 +26,10 @@ struct TornTail {
 // begin_record reserves a header in `out`. Append the payload, and then pass the returned offset to
 // end_record, which fills in the header.
 std::size_t begin_record(std::string& out);
+// Fills in the length and checksum of the record that starts at offset `begun` and ends `out`.
 void end_record(std::string& out, std::size_t begun);
 
+// Appends one record with its length and checksum. `write` must append the payload to `out`.
 template <typename WritePayload>
 void append_record(std::string& out, WritePayload write) {
   const std::size_t begun = begin_record(out);

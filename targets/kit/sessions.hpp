@@ -63,7 +63,8 @@ class Sessions {
                 Value reply) {
     remember(session_of(client), {id, fingerprint, 0, std::move(reply)});
   }
-  // Returns what reply_to() finds. For a new request, calls `execute` and caches its reply.
+  // Calls `execute` for a new request, and caches and returns its reply. A duplicate gets the
+  // cached reply instead, and a request that is too old to tell gets an indefinite error.
   template <typename Execute>
   Value reply_once(const std::string& client, std::int64_t id, std::uint64_t fingerprint,
                    const Execute& execute) {
@@ -77,6 +78,7 @@ class Sessions {
 
   // Returns a hash of the contents, in O(1). Equal contents have equal digests.
   std::uint64_t digest() const { return combine(digest_, next_order_); }
+  // Returns the number of cached replies, across all clients.
   std::size_t replies() const { return replies_; }
   std::size_t clients() const { return clients_.size(); }
 
@@ -179,11 +181,14 @@ class Sessions {
     return std::ranges::lower_bound(replies, id, {}, &Reply::id);
   }
   using NamedClient = std::pair<const std::string, Client>;
+  // Returns the client's session, and creates it if there is none.
   NamedClient& session_of(const std::string& name) {
     const auto [at, is_first] = clients_.try_emplace(name);
     if (is_first) at->second.name_hash = stable_hash(std::string_view(name));
     return *at;
   }
+  // Returns the session's cached reply to a duplicate, an indefinite error if the request is too
+  // old to tell, or nullopt if it should be executed.
   std::optional<Value> reply_in(const NamedClient& session, std::int64_t id,
                                 std::uint64_t fingerprint) const {
     const auto& [name, client] = session;
@@ -209,6 +214,8 @@ class Sessions {
     while (replies_ > limits_.max_replies) forget_oldest_reply();
     while (clients_.size() > limits_.max_clients) forget_oldest_client();
   }
+  // Caches the reply in the session, replacing one with the same id, and updates the digest. It
+  // evicts nothing.
   void put(NamedClient& session, Reply reply) {
     auto& [name, client] = session;
     const std::uint64_t who = combine(client.name_hash, static_cast<std::uint64_t>(reply.id));
@@ -234,6 +241,8 @@ class Sessions {
       client.replies.insert(place, std::move(reply));
     }
   }
+  // Sets the client's highest evicted msg_id (`floor`) and the sequence number of its latest reply,
+  // and updates the digest.
   void set_bounds(Client& client, std::int64_t floor, std::uint64_t last_order) {
     client.floor = floor;
     client.last_order = last_order;

@@ -42,6 +42,7 @@ class TrueTime {
       known_ = {asked, answered, time};
     }
   }
+  // Returns whether the clock has been synchronized with the time master at least once.
   bool is_known() const { return known_.has_value(); }
   // Returns the paper's TT.now() at local time `own`. Requires is_known().
   TimeInterval now(std::int64_t own) const {

@@ -49,12 +49,14 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
   void post(Place to, PeerMessage message) {
     outbox_.emplace_back(kept_, ToPeer{to, std::move(message)});
   }
-  // Posts to every node, including this one.
+  // Sends the message to every node, including this one, once all records logged so far are
+  // durable.
   void post_to_all(PeerMessage message) { post(everybody, std::move(message)); }
+  // Replies to the client once all records logged so far are durable.
   void reply(const Message& client, Value::Map body) {
     outbox_.emplace_back(kept_, ToClient{client, std::move(body)});
   }
-  // Replies with an error.
+  // Replies with an error once all records logged so far are durable.
   void reply_error(const Message& client, ErrorCode code, std::string why) {
     reply(client, error_body(code, std::move(why)));
   }
@@ -83,10 +85,12 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
   };
   using Output = std::variant<ToPeer, ToClient, ToTrace>;
 
+  // Applies the record to the derived node's state, without logging it.
   void take(const Record& record) {
     std::visit([this](const auto& content) { static_cast<Derived&>(*this).apply(content); },
                record);
   }
+  // Counts one more log record as durable, so that the output that waits for it can be sent.
   void on_safe(const Record&, bool) { ++safe_; }
   // Sends the held output whose records have become durable.
   void after_input() {

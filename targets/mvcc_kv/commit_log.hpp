@@ -74,6 +74,7 @@ class CommitLog {
   }
 
  private:
+  // Returns the commit timestamp of the key's latest write that satisfies `holds`, or 0.
   template <typename Condition>
   Timestamp last_that(const Value& key, Condition holds) const {
     const auto places = indexes_.find(key);

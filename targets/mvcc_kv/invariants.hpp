@@ -30,6 +30,8 @@ namespace faultrig::mvcc_kv {
 
 class Invariants final : public ClusterObserver {
  public:
+  // Copies the primary's new writes, and checks durability if a restart has shortened its log.
+  // Steps of other nodes are ignored.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
     if (stepped != 0 || nodes[0] == nullptr) return;
     const auto& first = static_cast<const MvccNode&>(*nodes[0]);
@@ -40,6 +42,7 @@ class Invariants final : public ClusterObserver {
     }
   }
 
+  // Remembers a client's transaction, with the last commit that was acknowledged before it.
   void on_request(const Message& request) override {
     const auto body = field_from<TransactionBody>(request.body);
     if (!body) return;
@@ -47,6 +50,7 @@ class Invariants final : public ClusterObserver {
                        Transaction{body->txn, acknowledged_});
   }
 
+  // Checks the answered transaction's snapshot, reads and writes against the primary's log.
   void on_reply(const Message& reply) override {
     const auto at = asked_.find({reply.dest, reply.body.integer_or("in_reply_to", -1)});
     if (at == asked_.end()) return;
@@ -83,6 +87,8 @@ class Invariants final : public ClusterObserver {
     Items dirty_reads = {};  // values read that were not committed at the snapshot
   };
 
+  // Checks that the recovered log has every acknowledged commit and no partial one, and then adopts
+  // it as the observer's copy.
   void check_restart(const CommitLog& found) {
     if (found.last() < acknowledged_) {
       findings_.report("durable-promise", fmt::format("commit {} was acknowledged, and a restart "
@@ -139,6 +145,8 @@ class Invariants final : public ClusterObserver {
     }
   }
 
+  // Checks that an acknowledged transaction is in the log with no lost update and, if serializable,
+  // no write skew. Records its commit as acknowledged.
   void check_commit(const Transaction& answered) {
     const auto& [first_key, first_value] = *answered.writes.begin();
     const Timestamp at = log_.writer_of(first_key, first_value);
@@ -161,6 +169,8 @@ class Invariants final : public ClusterObserver {
     acknowledged_ = std::max(acknowledged_, at);
   }
 
+  // Reports G1c if this transaction and an earlier one read each other's uncommitted writes, and
+  // remembers it for later checks.
   void check_cycles(const Transaction& answered) {
     const auto has_read_from = [](const Transaction& reader, const Transaction& writer) {
       return std::ranges::any_of(reader.dirty_reads,

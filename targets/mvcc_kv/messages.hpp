@@ -64,6 +64,7 @@ struct Access {
   Value key;
   Value value;
   bool is_read() const { return op == "r"; }
+  // Converts this write or append into a log entry, which has no commit timestamp yet.
   Write write() const { return {.is_append = op == "append", .key = key, .value = value}; }
 };
 

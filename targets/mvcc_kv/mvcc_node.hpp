@@ -45,6 +45,7 @@ class MvccNode final
  public:
   explicit MvccNode(MvccConfig config = {}, BugSet bugs = {})
       : ClusterNode(!bugs.has(Bug::mvcc_lost_commit), log_file), config_(config), bugs_(bugs) {}
+  // Returns a one-line summary of the node's current state.
   std::string describe() const override;
 
   // For invariants and tests.
@@ -73,17 +74,27 @@ class MvccNode final
 
   // Returns the last commit that transactions on this node may see.
   Timestamp last_visible() const;
+  // Picks a new incarnation id and starts the timer. Only the primary recovers its log from disk.
   void on_start(const Start& start);
+  // Expires old transactions and locks, and fetches the log if a transaction waits for its
+  // snapshot.
   void on_timer(TimerId timer);
   // Sends the message, or handles it at once if `to` is this node.
   void tell(Place to, PeerMessage message);
+  // Asks the primary for the writes that follow the end of this node's log.
   void fetch_log() { tell(first, FetchLog{.log_index = log_.size()}); }
+  // Appends the primary's writes to the local replica, fetches more if it still lags, and runs the
+  // transactions whose snapshots have arrived.
   void handle(Place from, const LogBatch& message);
+  // Validates a client's transaction, and asks the primary for a snapshot and its write locks.
   void on_request(const Message& request);
+  // Records the snapshot that the primary assigned, and runs the transaction if the replica has it.
   void handle(Place from, const Begun& message);
+  // Tells the client that the primary has aborted its transaction.
   void handle(Place, const Refused& message) {
     on_decision(message.tx, message.incarnation, false);
   }
+  // Tells the client that its transaction has committed.
   void handle(Place, const Committed& message) {
     on_decision(message.tx, message.incarnation, true);
   }
@@ -92,12 +103,17 @@ class MvccNode final
   // Once the replica has the snapshot, runs the accesses and sends Commit, or replies if none
   // writes.
   void read_snapshot(Transactions::iterator at);
+  // Returns the key's value in the snapshot of `reader`, without that transaction's own writes.
   Value read(const Value& key, const Transactions::value_type& reader) const;
+  // Fails the transactions that have timed out. The error is indefinite if Commit was already sent.
   void expire_transactions();
 
   // The primary's side.
   void recover_log(const DiskImage& disk);
+  // On the primary, locks the write set and replies with a snapshot, or refuses if a key is locked.
   void handle(Place from, const Begin& message);
+  // On the primary, logs the writes and replies once they are durable. It refuses if the locks have
+  // expired or, under serializability, a key that was read has changed.
   void handle(Place from, const Commit& message);
   void handle(Place from, const FetchLog& message) { send_log(from, message.log_index); }
   void refuse_commit(Place node, const std::string& tx);
@@ -105,6 +121,8 @@ class MvccNode final
   void expire_locks();
   // Logs the new writes as one batch, unless the previous batch is not durable yet.
   void write_out();
+  // When the last write of a batch is durable, ships the batch to the replicas, releases the locks
+  // of `waiters` and reports their commits. For other writes `waiters` is nullopt.
   void on_safe(const Write& write, const std::optional<std::vector<Waiter>>& waiters);
   // Sends `node` a batch of durable writes, starting at log index `from`.
   void send_log(Place node, std::size_t from);

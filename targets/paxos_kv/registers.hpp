@@ -18,8 +18,11 @@ struct Registers {
   using Bugs = BugSet;
 
   Registers(const Config&, Bugs) {}
+  // Translates the enabled planted bugs into the bug switches of the Paxos implementation.
   static paxos::Faults faults(Bugs bugs);
+  // Returns why the request is not a valid read, write or cas, or an empty string if it is.
   static std::string problem_of(const Value& request);
+  // Executes a read, write or cas, and returns the body of the reply. The time is ignored.
   Value::Map execute(const Value& request, std::int64_t milliseconds);
 
   std::map<Value, Value> values = {};

@@ -24,8 +24,12 @@ namespace faultrig::pb_kv {
 
 class Invariants final : public ClusterObserver {
  public:
+  // Checks that a primary has all acknowledged writes and no request twice, or that a backup's last
+  // operation is at the same log position as on the primary.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override;
+  // Records the highest log position that any reply had when this request was sent.
   void on_request(const Message& request) override;
+  // Checks that the reply's log position is later than that of every reply before its request.
   void on_reply(const Message& reply) override;
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
 

@@ -56,6 +56,7 @@ class Store {
     return kept;
   }
   const std::vector<Operation>& operations() const { return operations_; }
+  // Returns the number of operations in the log.
   std::int64_t size() const { return std::ssize(operations_); }
   // Returns the cached reply, or null if the request was never executed.
   const Value* answer_to(const std::string& id) const {
@@ -111,7 +112,9 @@ class ViewService {
   ViewService(std::chrono::milliseconds dead_after, Defects defects, ServiceState state = {},
               NodeTime now = {});
 
-  // Records a server's ping. `life` and `complete` are as in Ping.
+  // Records a heartbeat from incarnation `life` of a server. `complete` is the view in which it is
+  // the primary with an up-to-date backup, or 0. The very first ping, or a restart of the primary
+  // or backup, starts a new view.
   void ping(Place server, std::int64_t life, std::int64_t complete, NodeTime now);
   // Starts a new view if a dead server can be replaced, or an idle one can become the backup.
   void tick(NodeTime now);
@@ -228,7 +231,7 @@ struct WriteContext {              // the context of an operation that is being 
 
 class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, WriteContext> {
  public:
-  // Throws UsageError when the values contradict each other.
+  // Creates a node. Throws UsageError unless the failure timeout is longer than the ping interval.
   explicit PbNode(Config config = {}, BugSet bugs = {})
       : ClusterNode(true, operations_file), config_(config), bugs_(bugs) {
     if (config.dead_ms > config.ping_ms) return;
@@ -236,6 +239,7 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, WriteContex
         fmt::format("--dead-ms {} is not above --ping-ms {}", config.dead_ms, config.ping_ms),
         "a server must be heard several times before it can be missed");
   }
+  // Returns a one-line summary of the node's current state.
   std::string describe() const override;
 
   // For invariants and tests.
@@ -262,29 +266,49 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, WriteContex
     Value answer;
   };
 
+  // Recovers the store and the view service's state from disk, and runs the first timer tick.
   void on_start(const Start& start);
+  // On the view service, replaces dead servers. On a server, pings the view service and resends
+  // what the backup lacks. Both also retry pending client requests.
   void on_timer(TimerId timer);
+  // Records that a log record is durable. After the last operation of a batch, a backup
+  // acknowledges it, and a primary sends the replies that are ready.
   void on_safe(const Record& record, const WriteContext& written);
+  // On the view service, records a server's heartbeat, and replies with the view if that is
+  // durable.
   void handle(Place from, const Ping& message);
+  // Adopts a newer view and retries pending requests. Its primary starts the state transfer.
   void handle(Place from, const PingReply& message);
+  // Logs the view service's state if it has changed.
   void persist_view();
 
   // Requests
+  // Validates a client's request, gives it a unique id and forwards it to the primary.
   void on_request(const Message& message);
   void forward_to_primary(const std::string& id);
+  // Relays the primary's reply to the client, if that still waits.
   void handle(Place from, const PrimaryReply& message);
   // Fails the expired requests, and forwards again those last sent at or before `asked_before`.
   void retry_requests(NodeTime asked_before);
 
   // Server
+  // Queues the operation for the disk, executes it at once and returns its reply. `is_last` marks
+  // the end of a batch, which is acknowledged as a whole.
   Value log_and_execute(const Operation& operation, bool is_last);
+  // Sends the held replies whose operations are durable here and, if required, on the backup.
   void answer_waiters();
   // Returns whether the operation is durable here and, after the state transfer, on the backup.
   bool is_safe(const Waiter& waiter) const;
   // Sends the backup a batch of operations, starting at log index `place`.
   void send_to_backup(std::int64_t place);
+  // On the primary, executes and replicates a forwarded request, and replies once it is durable. A
+  // duplicate gets the cached reply.
   void handle(Place from, const PrimaryRequest& message);
+  // On the backup, logs and executes the primary's operations, and acknowledges them once durable.
+  // The first batch of a view discards the existing store.
   void handle(Place from, const Append& message);
+  // On the primary, records the backup's progress, continues the state transfer, and sends the
+  // replies that waited for the backup.
   void handle(Place from, const AppendAck& message);
 
   Config config_;

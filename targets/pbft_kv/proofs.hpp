@@ -117,10 +117,13 @@ Request signed_request(Place origin, std::int64_t number, Value body);
 Vote signed_vote(Place voter, bool is_commit, std::int64_t view, Slot slot, Digest digest);
 ViewChange signed_view_change(ViewChange change);
 
-// These verify all signatures. A certificate or new view also needs `quorum` signers.
+// Returns whether the request is signed by its origin, or is the null request.
 bool is_sound(const Request& request);
+// Returns whether the certificate has at least `quorum` votes and all its signatures are valid.
 bool is_sound(const Certificate& certified, std::size_t quorum);
+// Returns whether the VIEW-CHANGE is signed by its sender and all its certificates are valid.
 bool is_sound(const ViewChange& change, std::size_t quorum);
+// Returns whether all its VIEW-CHANGEs are valid, are for this view and come from a quorum.
 bool is_sound(const NewView& view, std::size_t quorum);
 
 // What a new view inherits. All requests up to `base` are committed, and a correct replica has
@@ -130,6 +133,8 @@ struct NewViewLog {
   Slot base = 0;
   std::map<Slot, Request> requests;  // one for each slot after `base`, without gaps
 };
+// Computes what a new view must propose again: for each slot after the last executed one, the
+// request prepared in the highest view, or the null request for a gap.
 NewViewLog new_view_log(const std::vector<ViewChange>& changes);
 
 }  // namespace faultrig::pbft_kv

@@ -11,7 +11,7 @@
 
 namespace faultrig::raft_kv {
 
-// The same result as Value::find.
+// Returns the named field of a message body, or null if it has none. It is an inlined Value::find.
 [[gnu::always_inline]] inline const Value* body_field(const Value& body, std::string_view name) {
   if (!body.is_map()) return nullptr;
   for (const auto& [key, field] : body.as_map()) {

@@ -23,6 +23,8 @@ struct RaftConfig : Config {
   // What a read without `key` or `of` refers to. With ReadSubject::key, such a read is rejected.
   ReadSubject keyless_reads = ReadSubject::key;
 
+  // Returns the size limits of the cache that detects duplicate requests. Passing false for
+  // `answers_repeats` (a planted bug) turns that detection off.
   SessionLimits session_limits(bool answers_repeats = true) const {
     return {static_cast<std::size_t>(session_replies), static_cast<std::size_t>(session_clients),
             answers_repeats};

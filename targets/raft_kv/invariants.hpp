@@ -32,9 +32,12 @@ class Invariants final : public ClusterObserver {
  public:
   explicit Invariants(const RaftConfig& config = {});
 
-  // The nodes must be RaftNodes.
+  // Checks Raft's safety properties against what changed on the node that stepped. The nodes must
+  // be RaftNodes.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override;
+  // Records the commit index at which a read begins, or that a transaction writes, for `on_reply`.
   void on_request(const Message& request) override;
+  // Checks that an acknowledged write is committed, and that a read is not stale.
   void on_reply(const Message& reply) override;
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
 
@@ -99,6 +102,7 @@ class Invariants final : public ClusterObserver {
     std::uint64_t data = 0;
     std::uint64_t sessions = 0;
     bool was_repeat = false;  // the command was a duplicate
+    // Returns whether both digests match; `was_repeat` is ignored.
     bool is_same(const State& other) const {
       return data == other.data && sessions == other.sessions;
     }
@@ -115,8 +119,10 @@ class Invariants final : public ClusterObserver {
     Index asked_at = 0;  // the highest committed index when the read was invoked
   };
 
-  // Runs the checks for one step.
+  // Checks elections, the log, membership, commits and the state machine for one step, and then
+  // saves the node's new state in `step.before`.
   void look(const Step& step);
+  // Records a violation of `property` with a formatted message, unless it has been reported before.
   template <typename... Parts>
   void report(const char* property, Facts facts, fmt::format_string<Parts...> what,
               Parts&&... parts) {
@@ -124,23 +130,35 @@ class Invariants final : public ClusterObserver {
   }
 
   // Elections (invariants/leadership.cpp).
+  // Checks that a term has one leader, that the node votes once per term, and that a restart has
+  // kept its persistent state.
   void check_elections(const Step& step);
+  // Records the node as its term's leader, and reports a violation if the term already had another.
   void check_one_leader(const RaftNode& node);
+  // Records the node's durable vote, and reports a violation if it voted for another in that term.
   void check_one_vote(const Step& step);
   // Checks that a restart has kept the durable term, vote and entries.
   void check_persistent_state(const Step& step);
 
   // Logs (invariants/log_safety.cpp).
+  // Compares two states of one node's log: up to where it is unchanged, how many entries were
+  // removed, and whether a snapshot replaced it.
   static LogChange change_between(const Log& before, const Log& now);
   // Updates the copy `before` to match `now`.
   static void follow(Log& before, const Log& now, const LogChange& change);
+  // Checks Log Matching for the node's new entries, and that any truncation was allowed.
   void check_log(const Step& step, const LogChange& change);
   // Checks log-matching for a new entry.
   void check_appended(const RaftNode& node, Index index);
+  // Reports a violation if a leader truncated its log, or a node removed entries without a
+  // conflict.
   void check_truncation(const Step& step, const LogChange& change);
 
   // Membership changes (invariants/leadership.cpp).
-  void forget(std::size_t place);  // drops the history of a node that rejoins empty
+  // Discards the recorded state and votes of the node at this index, because it rejoins empty.
+  void forget(std::size_t place);
+  // Checks that the node uses the latest configuration in its log or snapshot, and that a leader
+  // does not start a membership change too early.
   void check_members(const Step& step, const LogChange& change);
   // Checks that a leader changed the members only after committing the previous change and an entry
   // of its own term.
@@ -149,13 +167,17 @@ class Invariants final : public ClusterObserver {
   std::vector<NodeNumber> expected_members(const RaftNode& node) const;
 
   // Commitment (invariants/log_safety.cpp).
+  // Records and checks the entries that the node committed in this step. Also checks that its
+  // indexes have not decreased, and Leader Completeness if it is a new leader.
   void check_commits(const Step& step);
   const Committed& committed_at(Index index) const {
     return committed_[static_cast<std::size_t>(index - 1)];
   }
+  // Checks Leader Completeness: a new leader must have all entries committed in earlier terms.
   void check_new_leader(const RaftNode& leader);
   // Checks that the leaders of later terms have the entry that `node` has just committed.
   void check_later_leaders(const RaftNode& node, Index index);
+  // Returns notes for a violation report on why the leader may lack the committed entry at `index`.
   Facts why_incomplete(const RaftNode& leader, Index index) const;
   // Checks that a leader's new commit index is of its own term, and that a majority may have it.
   void check_leaders_commit(const RaftNode& node);
@@ -170,24 +192,36 @@ class Invariants final : public ClusterObserver {
   // State machines (invariants/log_safety.cpp).
   // Applies the newly committed entries to `machine_`, and records its digests after each.
   void replay_commits();
+  // Checks that the node has applied only committed entries, and that its state machine matches the
+  // reference one at the same index.
   void check_state(const Step& step);
+  // Returns notes for a violation report on when and how the node's state machine, with digests
+  // `found`, diverged from the reference one.
   Facts how_it_differs(const Step& step, const State& found) const;
 
   // Client replies (invariants/clients.cpp).
+  // Calls `visit` for each register, set or counter that the operation reads if `reads` is true, or
+  // else for each that it may write.
   template <typename Visit>
   static void for_each_object(OperationKind kind, const Value& operation, bool reads, Visit visit);
   // Returns the object's value in `machine_`, or a digest for the set; nil if it is unset, empty or
   // a zero counter.
   Value content_of(const ObjectId& place) const;
+  // Returns the successive committed values of a register, set or counter, with their log indexes.
   const std::vector<Change>& changes_of(const ObjectId& place) const;
   // Records a committed request, and the new value of each object that it changed.
   void learn_change(Index index, const LogCommand& command);
+  // Reports a stale read unless each returned value was current at some time since the read began.
   void check_read(const OpenRead& read, const Message& reply);
   // Returns whether the object had the value `answer` at index `asked_at` or later.
   bool is_possible(const ObjectId& place, Index asked_at, const Value& answer) const;
   // Returns the node that took the last step if it sent this reply, and otherwise null.
   const RaftNode* answerer_of(const Message& reply) const;
+  // Returns notes for a violation report on a write that was acknowledged but not committed, such
+  // as how many logs have it.
   Facts explain_uncommitted_ack(const Message& reply) const;
+  // Returns notes for the report of a stale read, such as whether the value was ever committed and
+  // whether a deposed leader served it.
   Facts why_stale(const ObjectId& place, const Value& answer, const Message& reply) const;
 
   Findings findings_;

@@ -110,25 +110,27 @@ class Log {
   Log() = default;
   Log(Index base_index, Term base_term) : base_index_(base_index), base_term_(base_term) {}
 
+  // Returns the index of the last entry that the snapshot covers, or 0 without a snapshot.
   Index base_index() const { return base_index_; }
+  // Returns the term of the last entry that the snapshot covers, or 0 without a snapshot.
   Term base_term() const { return base_term_; }
   Index last_index() const { return base_index_ + std::ssize(entries_); }
   Term last_term() const { return entries_.empty() ? base_term_ : entries_.back().term; }
   // Returns a counter that grows with every change to this log.
   std::uint64_t version() const { return version_; }
 
-  // Returns null unless base_index < index <= last_index.
+  // Returns the entry at `index`, or null if it was compacted or lies beyond the end.
   const Entry* find(Index index) const {
     const bool is_here = index > base_index_ && index <= last_index();
     return is_here ? &entries_[static_cast<std::size_t>(index - base_index_ - 1)] : nullptr;
   }
-  // Throws std::logic_error if the log does not have the entry.
+  // Returns the entry at `index`. Throws std::logic_error if the log does not have it.
   const Entry& at(Index index) const {
     const Entry* entry = find(index);
     require(entry != nullptr, "it has the entry");
     return *entry;
   }
-  // Returns nullopt unless base_index <= index <= last_index.
+  // Returns the term of the entry at `index`, or nullopt unless base_index <= index <= last_index.
   std::optional<Term> term_at(Index index) const {
     if (index == base_index_) return base_term_;
     const Entry* entry = find(index);

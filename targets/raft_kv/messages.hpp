@@ -118,6 +118,7 @@ struct InstallSnapshot {
                  field("last_index", &InstallSnapshot::last_index, 1, largest_snapshot_index),
                  number("last_term", &InstallSnapshot::last_term, 1),
                  number("round", &InstallSnapshot::round), field("state", &InstallSnapshot::state));
+  // Returns whether the snapshot's state is a map and its last term does not exceed the leader's.
   bool is_sound() const { return last_term <= term && state.is_map(); }
 };
 // A client's request, which a follower forwards to the leader.
@@ -129,6 +130,7 @@ struct Forward {
   static constexpr auto fields =
       std::tuple(number("id", &Forward::id), field("client", &Forward::client),
                  field("request", &Forward::request));
+  // Returns whether the forwarded request is a map; decoding rejects the message otherwise.
   bool is_sound() const { return request.is_map(); }
 };
 struct ForwardReply {
@@ -137,6 +139,7 @@ struct ForwardReply {
   Value reply;  // a whole body, in_reply_to included
   static constexpr auto fields =
       std::tuple(number("id", &ForwardReply::id), field("reply", &ForwardReply::reply));
+  // Returns whether the reply is a map; decoding rejects the message otherwise.
   bool is_sound() const { return reply.is_map(); }
 };
 

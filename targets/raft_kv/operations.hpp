@@ -32,13 +32,15 @@ inline bool reads_only(OperationKind kind) { return kind <= OperationKind::read_
 
 // Returns the body's `type`, or an empty string.
 const std::string& type_of(const Value& body);
-// Returns nullopt if the operation is malformed. The nesting depth is not checked here.
+// Classifies a client's operation, or returns nullopt if it is malformed. The nesting depth is not
+// checked here.
 std::optional<OperationKind> kind_of(const Value& operation);
 struct Problem {
   ErrorCode code{};
   std::string text = {};  // empty if the request is valid
 };
-// Validates a request, which is an operation with its `msg_id`.
+// Returns the error code and message for an invalid client request. The text is empty if it is
+// valid.
 Problem problem_of(const Value& request);
 // Returns the body without its envelope fields.
 Value operation_of(const Value& body);

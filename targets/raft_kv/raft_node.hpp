@@ -38,7 +38,10 @@ class RaftNode final : public Node {
  public:
   explicit RaftNode(RaftConfig config = {}, BugSet bugs = {});
 
+  // Handles one input (the start, a message, a timer or a completed disk write), and appends the
+  // resulting messages, timers and disk writes to `effects`.
   void step(const Clocks& clocks, const Input& input, Effects& effects) override;
+  // Returns a one-line summary of the node's current state.
   std::string describe() const override;
   std::unique_ptr<Node> clone() const override { return std::make_unique<RaftNode>(*this); }
 
@@ -123,7 +126,9 @@ class RaftNode final : public Node {
   };
 
   void on_start(const Start& start);
+  // Restores the term, vote, snapshot and log from disk, and rewrites the file if its tail is torn.
   void recover_from(const DiskImage& disk);
+  // Passes a peer's message to its handler, and treats any other message as a client's request.
   void on_message(const MessageReceived& received);
   const NodeName& name_of(NodeNumber place) const;  // empty for no_node
   bool is_majority(std::size_t nodes) const { return 2 * nodes > cluster_size(); }
@@ -164,19 +169,29 @@ class RaftNode final : public Node {
   // With a majority of votes, moves from pre-candidate to candidate, or from candidate to leader.
   void advance_candidacy();
   void become_leader();
+  // Replies whether this node would vote for the sender, without changing its own term or vote.
   void handle(NodeNumber from, const PreVote& message);
+  // Counts a granted pre-vote and starts the election with a majority, or steps down for a higher
+  // term.
   void handle(NodeNumber from, const PreVoteReply& message);
+  // Grants or denies the vote, and replies once that is durable. With lease reads, it ignores the
+  // request if it has recently heard from a leader.
   void handle(NodeNumber from, const RequestVote& message);
+  // Counts a granted vote and becomes the leader with a majority, or steps down for a higher term.
   void handle(NodeNumber from, const VoteReply& message);
 
   // replication.cpp
+  // Sends heartbeats. The leader steps down if a majority has been silent for too long, or if its
+  // own removal is committed.
   void on_heartbeat_timer();
-  // Appends an entry to the leader's log in the current term.
+  // Appends a command to the leader's log in the current term, and starts to persist and replicate
+  // it.
   void append_own(SharedCommand command);
   // Sends the follower its next entries or the snapshot, unless such a message is outstanding.
   void replicate_to(Peer& peer);
   // Returns the AppendEntries message that follows index `prev`.
   const SharedPeerBody& append_body(Index prev, bool with_entries);
+  // Sends a heartbeat, an AppendEntries without entries, to every other member.
   void send_empty_appends();
   // Stores all but the first `skip` entries after `prev_index`, and truncates the log at a
   // conflict.
@@ -185,28 +200,48 @@ class RaftNode final : public Node {
   void reject(NodeNumber from, const AppendEntries& message);
   // Lowers the follower's nextIndex after a rejection.
   void back_up(Peer& peer, const AppendReply& message);
+  // On the leader, commits up to the highest entry that is durable on a majority, if it is of the
+  // current term, and then starts any waiting reads.
   void advance_commit();
   // Raises the commit index, applies the entries, and takes a snapshot if one is due.
   void commit_to(Index index);
+  // Applies the newly committed entries to the state machine, and answers the clients that wait.
   void apply_committed();
+  // Appends the leader's entries, advances the commit index and acknowledges once they are durable.
+  // Rejects the message if its term is old or the preceding entry does not match.
   void handle(NodeNumber from, const AppendEntries& message);
+  // Updates the follower's progress. It then commits entries, renews the lease and answers reads as
+  // far as possible, and sends the follower its next entries.
   void handle(NodeNumber from, const AppendReply& message);
 
   // snapshot.cpp
+  // Takes a snapshot, compacts the log and rewrites its file if enough entries were applied since
+  // the last one. Only a planted bug uses `applied_before`.
   void take_snapshot_if_due(Index applied_before);
+  // Replaces the state machine with `machine` from the leader's snapshot, and rewrites the log
+  // file. Later entries are kept only if the log matches the snapshot's last entry.
   void install(const InstallSnapshot& message, StateMachine machine);
+  // Installs the leader's snapshot if it is ahead of the commit index, and replies once it is
+  // durable.
   void handle(NodeNumber from, const InstallSnapshot& message);
 
   // reads.cpp
   bool has_committed_in_own_term() const { return log_.term_at(commit_) == hard_.term; }
   // Answers the read at once under a lease, and otherwise queues it for a ReadIndex round.
   void request_read(Request request);
+  // Starts a ReadIndex round for the queued reads, by sending heartbeats to confirm leadership.
+  // Does nothing until the leader has committed an entry of its own term.
   void start_read_round();
+  // Answers the reads of the current ReadIndex round if a majority has acknowledged it and its
+  // index is applied, and then starts the next round.
   void finish_confirmed_reads();
+  // Fails all pending reads with a definite error, because this node is no longer the leader.
   void refuse_reads();
   bool uses_lease() const;
+  // Returns the current time for leases: monotonic time, or wall-clock time with a planted bug.
   NodeTime lease_clock() const;
-  // Increments `round_`, and notes the time if leases are used. It sends nothing.
+  // Starts a new heartbeat round, whose acknowledgements confirm leadership, and records its start
+  // time if leases are used. It sends nothing.
   void begin_round();
   // Starts the lease at the time of the newest round that a majority has acknowledged.
   void renew_lease();
@@ -218,6 +253,7 @@ class RaftNode final : public Node {
   void serve(Request request);
   // Appends the request to the log, unless its session has a reply or too much is uncommitted.
   void propose(Request request);
+  // Sends the reply to the client, through the follower that forwarded the request if there is one.
   void answer(const Request& request, Value reply);
   // Replies with an error, which is indefinite for a forwarded write, since it may have arrived
   // twice.
@@ -229,13 +265,19 @@ class RaftNode final : public Node {
   void answer_lost(Index first, Index last);
   // Fails all requests that were forwarded to the leader: reads definitely, writes indefinitely.
   void give_up_forwarded();
+  // Serves a client request that a follower has forwarded, or refuses it if this node does not
+  // lead.
   void handle(NodeNumber from, const Forward& message);
+  // Relays the leader's reply to the client, if that still waits.
   void handle(NodeNumber from, const ForwardReply& message);
 
   // membership.cpp
+  // Proposes to add the named node, or to remove it if `joins` is false, and replies on commit.
+  // Refuses unless this node leads and a membership change may start now.
   void on_member_request(const Message& message, bool joins);
   // Returns why a membership change cannot start now, or an empty string if it can.
   std::string why_no_change() const;
+  // Builds the configuration that starts at log index `index` from its members' names.
   Configuration configuration_of(Index index, const std::vector<std::string>& names) const;
   // Adopts the configuration in a newly appended entry, if it has one.
   void note_appended(Index index);
@@ -251,22 +293,31 @@ class RaftNode final : public Node {
   void leave_if_removed();
 
   // state_trace.cpp
+  // Emits the trace event only if the option `trace_state` is on.
   void trace_state(const char* event, Value::Map fields);
+  // Traces the applied state, the end of the log and the members, if they changed since the last
+  // call.
   void trace_changed_state();
 
   // persistence.cpp
+  // Submits `bytes` to the log file, and returns the write's id. When it completes, the entries up
+  // to `through` and the term and vote in `state` count as durable.
   PersistId write(DiskWrite::Kind kind, std::string bytes, Index through,
                   std::optional<HardState> state);
   // Returns the term and vote to write to disk; a planted bug omits the vote.
   HardState stored_state() const;
+  // Submits the current term and vote to the disk, without waiting for the write.
   void persist_state();
   // Submits the unwritten entries to the disk. A leader skips this while such a write is in flight.
   void write_entries();
   // Rewrites the log file from the term, vote, snapshot and log in memory.
   void replace_file();
+  // Marks the entries from `first` on as neither written nor durable, because they were replaced.
   void forget_durability_from(Index first);
   // Holds the message until the term, the vote and the log up to `match` are durable.
   void send_when_durable(NodeNumber dest, SharedPeerBody body, Index match = 0);
+  // Marks the disk writes up to `id` as durable and sends the messages that waited for them. This
+  // may also win an election or advance the commit index.
   void on_persisted(PersistId id);
 
   RaftConfig config_;

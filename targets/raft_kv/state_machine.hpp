@@ -28,6 +28,7 @@ class Contents {
     return at == held_.end() ? nullptr : &at->second.first;
   }
   void put(const Value& key, const Value& value) { put(key, value, digest_of(key, value)); }
+  // Sets the key's value, using a precomputed `digest`, which must be digest_of(key, value).
   void put(const Value& key, const Value& value, std::uint64_t digest) {
     auto& held = held_[key];
     digest_ += digest - held.second;
@@ -66,18 +67,22 @@ class StateMachine {
   Value read(const Value& operation) const;
 
   const Contents& registers() const { return registers_; }
+  // Returns the grow-only set, whose elements are the keys.
   const Contents& set() const { return set_; }
   std::int64_t counter() const { return counter_; }
   const Sessions& sessions() const { return sessions_; }
+  // Returns a hash of all data that clients can see, without their sessions.
   std::uint64_t data_digest() const;
   Value to_value(bool with_sessions = true) const;
   // Returns nullopt if the value is not from to_value.
   static std::optional<StateMachine> from_value(const Value& value, SessionLimits limits);
 
  private:
-  // Requires that `command.change` is set.
+  // Applies an update without checking for duplicates, and returns the body of its reply.
+  // `command.change` must be set.
   Value execute(const LogCommand& command);
   Value compare_and_set(const LogCommand& command);
+  // Adds `delta` to the counter and returns the reply body. An overflow is an error without effect.
   Value add_to_counter(std::int64_t delta);
   // Runs the micro-operations in order, each seeing the earlier ones, and fills in the reads.
   template <typename Write>

@@ -47,7 +47,8 @@ struct Recovered {
 };
 // Receives the state in a recovered snapshot. Returns false if it is invalid.
 using TakeState = std::function<bool(const Value&)>;
-// Recovers from the longest valid prefix of any bytes.
+// Rebuilds the term, vote, snapshot and log from a log file's bytes. It stops at the first damaged
+// record, or at a snapshot that `take_state` rejects, and reports the rest as torn.
 Recovered recover(
     std::string_view bytes, const TakeState& take_state = [](const Value&) { return true; });
 // Caches the command so that `recover` on this thread need not decode it again. Simulated nodes

@@ -79,10 +79,12 @@ class CircuitBreaker {
     open_until_ = now + pause_;  // the next probe, should this one get lost
     return true;
   }
+  // Records a successful call, which closes the breaker.
   void succeeded() {
     consecutive_failures_ = 0;
     is_probing_ = false;
   }
+  // Records a failed call, and opens the breaker when the consecutive failures reach the threshold.
   void failed(NodeTime now) {
     if (++consecutive_failures_ == failure_threshold_) open_until_ = now + pause_;
   }
@@ -100,6 +102,7 @@ class CircuitBreaker {
 class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Place> {
  public:
   explicit GatewayNode(Config config = {}, BugSet bugs = {});
+  // Returns a one-line summary of the node's current state.
   std::string describe() const override;
 
   std::int64_t balance() const { return balance_; }
@@ -118,22 +121,33 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
     std::int64_t number = 0;  // the call number of its first attempt
   };
 
+  // Replays the logged calls, picks a new incarnation id and starts the timer.
   void on_start(const Start& start);
+  // Retries the calls that are due, and fails those past their deadlines. If none is pending and
+  // the circuit breaker is half-open, probes the ledger.
   void on_timer(TimerId timer);
+  // Turns a client's read or add into a call with a new idempotency key, and makes its first
+  // attempt.
   void on_request(const Message& request);
   // Schedules the next retry, and sends the call to the ledger if the circuit breaker allows it.
   void attempt(Pending& pending);
+  // Closes the circuit breaker, and passes the ledger's result to the client if that still waits.
   void handle(Place from, const Result& result);
   // Emits a trace event for spec.lua to check.
   void trace_step(const char* event,
                   std::initializer_list<std::pair<const char*, std::int64_t>> numbers = {});
 
   // The ledger.
+  // On the ledger node, answers a read at once, and logs a new update to be applied once durable. A
+  // duplicate gets the stored result if there is one.
   void handle(Place from, const Call& call);
+  // Applies a call that has become durable, and sends the new balance to the gateway `from`.
   void on_safe(const Call& call, Place from);
+  // Adds the call's amount to the balance, and stores the result for duplicates of the call.
   void apply(const Call& call);
   // Returns the id by which the ledger detects duplicates of the call.
   CallId key_of(const Call& call) const;
+  // Sends a call's result to the gateway `to`, or handles it at once if that is this node.
   void reply(Place to, const CallId& id, std::int64_t balance, bool is_refused = false);
 
   Config config_;

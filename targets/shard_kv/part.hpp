@@ -17,6 +17,7 @@ class PartBody final : public NativeBody {
  public:
   PartBody(std::int64_t part, Message inner)
       : part_(part), inner_(std::move(inner)), digest_(inner_.native->digest() + 31 * part) {}
+  // Returns the number of the node's Paxos member that the wrapped message is for.
   std::int64_t part() const { return part_; }
   const Message& inner() const { return inner_; }
   Value to_value() const override {

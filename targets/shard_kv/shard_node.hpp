@@ -44,10 +44,12 @@ struct Master {
       shards[i].group = static_cast<std::int64_t>(i) % config.groups;
     }
   }
+  // Returns the switches for planted Paxos bugs, which are all off for this state machine.
   static paxos::Faults faults(Bugs) { return {}; }
+  // Returns an empty string, which means that every request is accepted as valid.
   static std::string problem_of(const Value&) { return ""; }
-  // {"type":"move","shard":s,"to":g}; a move to where the shard is, or to a group that has left,
-  // changes nothing. {"type":"leave_group" or "join_group","group":g}; the last group cannot leave.
+  // Executes `move` {shard, to}, `join_group` {group} or `leave_group` {group}, and always returns
+  // "move_ok". A move to a group that has left, or the last group's leaving, changes nothing.
   Value::Map execute(const Value& request, std::int64_t) {
     const std::string type = request.string_or("type", "");
     if (type != "move") return change_groups(type == "join_group", request.integer_or("group", -1));
@@ -84,6 +86,8 @@ struct Master {
     }
     return best;
   }
+  // Adds or removes a replica group, and rebalances the shards. Returns "move_ok" even if it
+  // changes nothing, as for an unknown group or the last one.
   Value::Map change_groups(bool joins, std::int64_t group) {
     const bool is_known = group >= 0 && group < groups && left.contains(group) == joins;
     if (!is_known || (!joins && std::ssize(left) + 1 >= groups)) return {{"type", "move_ok"}};
@@ -122,10 +126,16 @@ struct Shards {
   using Bugs = BugSet;
 
   Shards(const Config& config, Bugs bugs) : config_(config), bugs_(bugs) {}
+  // Returns the switches for planted Paxos bugs, which are all off for this state machine.
   static paxos::Faults faults(Bugs) { return {}; }
+  // Returns why the register request or migration command is invalid, or an empty string if it is
+  // valid.
   static std::string problem_of(const Value& request);
-  // leave, install or drop; clients cannot send these
+  // Returns whether `type` is a step of a shard migration: leave, install or drop. Clients cannot
+  // send these.
   static bool is_move(const std::string& type);
+  // Executes a register request or a migration command, and returns the reply body. A key whose
+  // shard this group does not serve gets a definite error.
   Value::Map execute(const Value& request, std::int64_t milliseconds);
 
   // Adds an empty shard to the group's initial state.
@@ -166,29 +176,44 @@ class ShardNode final : public Node {
  public:
   explicit ShardNode(Config config = {}, BugSet bugs = {});
 
+  // Handles one input (the start, a message, a timer or a completed disk write), and appends the
+  // resulting messages, timers and disk writes to `effects`.
   void step(const Clocks& clocks, const Input& input, Effects& effects) override;
+  // Returns a one-line summary of the node's current state.
   std::string describe() const override;
   std::unique_ptr<Node> clone() const override { return std::make_unique<ShardNode>(*this); }
 
   std::int64_t group() const { return group_; }
+  // Returns this node's Paxos member of the shard master.
   const paxos::PaxosNode<Master>& master() const { return master_; }
+  // Returns this node's Paxos member of its replica group, which stores the shards.
   const paxos::PaxosNode<Shards>& data() const { return data_; }
 
  private:
+  // Determines this node's replica group, starts both its Paxos members from disk and sets the
+  // timer.
   void on_start(const Start& start);
+  // Routes a message to the shard master, the replica group, or a migration or membership handler.
   void on_message(const Message& message);
+  // Validates a client's request to move a shard to a group, and submits it to the shard master.
   void on_client_move(const Message& message);
   // Makes the named node's whole group join or leave, and replies with an error until that is done.
   void on_member_request(const Message& message, bool joins);
+  // Does the periodic work: the shard master's leader moves a random shard when that is due, and a
+  // replica group's leader advances its migrations.
   void on_tick();
   // Starts the migration of each shard that the master has reassigned, and sends those that are
   // leaving.
   void move_shards();
+  // Passes one input to this node's Paxos member of the shard master.
   void step_master(const Input& input);
+  // Passes one input to this node's Paxos member of its replica group.
   void step_data(const Input& input);
   // Submits an internal command to the master or to this node's group, and ignores the reply.
   void submit_command(bool is_for_master, Value::Map body);
+  // Proposes to install the received shard in this group, or confirms if it is installed already.
   void handle(const NodeName& from, const Transfer& message);
+  // Proposes to drop this group's copy of a shard that its new group has installed.
   void handle(const NodeName& from, const Installed& message);
   void send_to(const NodeName& to, GroupMessage message);
 

@@ -181,15 +181,18 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
         faults_(Machine::faults(bugs)),
         machine_(std::move(machine)) {}
 
+  // Returns a one-line summary of the node's current state.
   std::string describe() const override {
     return fmt::format("{} ballot={}.{} executed={}", leads_ ? "leader" : "member", promised_.first,
                        promised_.second + 1, executed_);
   }
 
-  // For observers. log() omits the commands that all members are known to have.
+  // Returns the replicated state machine, with all executed commands applied.
   const Machine& machine() const { return machine_; }
+  // Returns the last slot that this node has executed.
   Slot executed() const { return executed_; }
   bool leads() const { return leads_; }
+  // Returns the executed commands by slot, without those that all members are known to have.
   const std::map<Slot, Command>& log() const { return log_; }
 
  private:
@@ -198,7 +201,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   static constexpr std::size_t max_waiting = 1'000, max_sent = 200;
   static constexpr Ballot certain{largest_field, 0};  // outranks every real ballot
 
-  // Phase 1 collects promises, and phase 2 votes. The default for both is a majority.
+  // Returns how many promises (phase 1) or accepts (phase 2) make a quorum; by default a majority.
   std::size_t quorum(int phase) const {
     std::int64_t chosen = 0;
     if constexpr (requires { config_.first_quorum; }) {
@@ -210,6 +213,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     this->set_timer(election, rng_.between(config_.election_ms, 2 * config_.election_ms));
   }
 
+  // Recovers promises, accepted proposals and executed commands from disk, and sets the election
+  // timer.
   void on_start(const Start& start) {
     rng_ = this->recover(start, [&](Record record) {
       if (const auto* promise = std::get_if<Promised>(&record)) {
@@ -227,6 +232,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     reset_election_timer();
   }
 
+  // On the election timer, starts phase 1 unless this node leads. On the heartbeat timer, a leader
+  // sends heartbeats, resends open proposals and drops the slots that all members have.
   void on_timer(TimerId timer) {
     if (timer == election) return campaign();
     if (!leads_) return;
@@ -243,10 +250,13 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     forget(everywhere);
     this->set_timer(heartbeat, config_.heartbeat_ms);
   }
+  // Returns the number of nodes in the group.
   std::size_t nodes() const { return static_cast<std::size_t>(this->cluster_size()); }
 
   // --- clients ---
 
+  // Proposes a client's request, or forwards it to the leader. Replies with an error if it is
+  // invalid or no leader is known.
   void on_request(const faultrig::Message& request) {
     if (const std::string problem = Machine::problem_of(request.body); !problem.empty()) {
       return this->refuse(request, ErrorCode::not_supported, problem);
@@ -260,10 +270,13 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     if (leads_) return propose(next_++, std::move(command));
     this->send(*leader_, Forward{std::move(command)});
   }
+  // Proposes a forwarded command if this node leads, and otherwise replies with Declined.
   void handle(Place from, const Forward& message) {
     if (leads_) return propose(next_++, message.command);
     this->send(from, Declined{message.command.number});
   }
+  // Sends an indefinite error to the client whose command was forwarded to a node that does not
+  // lead.
   void handle(Place, const Declined& message) {
     const auto waiting = requests_.find(message.number);
     if (waiting == requests_.end()) return;
@@ -288,6 +301,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     this->add(Promised{ballot_},
               {PendingReply::For::proposer, this->place(), ballot_, executed_ + 1});
   }
+  // Promises the ballot if it is the highest so far, and replies once that is durable. Otherwise it
+  // replies with Reject.
   void handle(Place from, const Prepare& message) {
     // Reject the ballot unless it is higher than every one promised so far.
     const bool is_above =
@@ -309,6 +324,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     }
     return promise;
   }
+  // Counts a promise for this node's ballot, and keeps each slot's highest-ballot proposal. With a
+  // quorum, this node becomes the leader.
   void handle(Place from, const Promise& message) {
     if (leads_ || message.ballot != ballot_ || promised_ != ballot_) return;
     if (!promises_.insert(from).second) return;
@@ -341,6 +358,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     leads_ = leads_ && (ballot == ballot_ || faults_.accepts_below_promise);
     promised_ = std::max(promised_, ballot);
   }
+  // Remembers the round that an acceptor has promised, and steps down if its ballot is higher.
   void handle(Place, const Reject& message) {
     highest_round_ = std::max(highest_round_, message.promised.first);
     if (message.promised > ballot_) leads_ = false;
@@ -348,6 +366,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
 
   // --- phase 2 ---
 
+  // Starts phase 2 for the slot: logs this node's own acceptance, and sends Accept to all others.
   void propose(Slot slot, Command command) {
     if (command.time == 0) {
       command.time = std::chrono::duration_cast<std::chrono::milliseconds>(this->wall()).count();
@@ -357,6 +376,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     this->add(accept, {PendingReply::For::voter, this->place(), ballot_, slot});
     this->send_to_all(accept);
   }
+  // Accepts the proposal and replies once it is durable, or rejects it if a higher ballot is
+  // promised.
   void handle(Place from, const Accept& message) {
     if (message.ballot < promised_ && !faults_.accepts_below_promise) {
       return this->send(from, Reject{promised_});
@@ -367,6 +388,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     accepted_[message.slot] = message;
     this->add(message, {PendingReply::For::voter, from, message.ballot, message.slot});
   }
+  // Counts an acceptor's vote. With a quorum, learns the command and announces it as chosen.
   void handle(Place from, const Accepted& message) {
     if (!leads_ || message.ballot != ballot_ || message.slot <= executed_) return;
     std::multiset<Place>& votes = votes_[message.slot];
@@ -378,6 +400,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     this->send_to_all(Chosen{ballot_, message.slot});
   }
 
+  // Sends the Promise or Accepted that waited for this record to be durable. For this node's own
+  // new ballot, it also broadcasts Prepare.
   void on_safe(const Record& record, const PendingReply& waiting) {
     if (const auto* executed = std::get_if<Executed>(&record)) safe_ = executed->slot;
     if (waiting.who == PendingReply::For::proposer) {
@@ -389,6 +413,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
       tell(waiting.to, Accepted{waiting.ballot, waiting.slot});
     }
   }
+  // Sends the message, or handles it at once if `to` is this node.
   template <typename T>
   void tell(Place to, T message) {
     if (to == this->place()) return handle(to, message);
@@ -397,6 +422,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
 
   // --- learning ---
 
+  // Learns the slot's command if this node accepted it in the ballot that was chosen.
   void handle(Place from, const Chosen& message) {
     const auto accepted = accepted_.find(message.slot);
     const bool is_it = accepted != accepted_.end() && accepted->second.ballot == message.ballot;
@@ -420,6 +446,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     if (done.size() > max_waiting) done.erase(done.begin());
     return true;
   }
+  // Logs the next slot's command, applies it to the state machine and replies if its client waits
+  // on this node. A no-op or a duplicate only uses up the slot.
   void execute(const Command& command) {
     log_.emplace(++executed_, command);
     time_ = std::max(time_, command.time);
@@ -436,6 +464,8 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     this->answer(waiting->second, std::move(reply));
     requests_.erase(waiting);
   }
+  // Follows the leader, resets the election timer and replies with this node's progress. An
+  // outdated ballot is rejected.
   void handle(Place from, const Heartbeat& message) {
     if (message.ballot < promised_) return this->send(from, Reject{promised_});
     follow(message.ballot);
@@ -444,6 +474,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     forget(message.durable_everywhere);
     this->send(from, Progress{safe_, executed_});
   }
+  // Records how far a member's log is durable, and sends it a batch of the commands that it lacks.
   void handle(Place from, const Progress& message) {
     progress_[from] = std::max(progress_[from], message.safe);
     Entries missing{message.executed + 1, {}};
@@ -454,6 +485,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     const bool is_behind = !missing.commands.empty() && log_.begin()->first <= missing.from;
     if (is_behind) this->send(from, std::move(missing));
   }
+  // Catches up by learning and executing the chosen commands that the leader has sent.
   void handle(Place, const Entries& message) {
     Slot slot = message.from;
     for (const Command& command : message.commands) learn(slot++, command);

@@ -15,6 +15,8 @@ namespace faultrig::paxos {
 template <typename Machine>
 class PaxosObserver : public ClusterObserver {
  public:
+  // Reports a violation if the node that stepped executed another command in a slot than was first
+  // seen there.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
     const auto* node = static_cast<const PaxosNode<Machine>*>(nodes[stepped]);
     if (node == nullptr) return;
@@ -37,6 +39,8 @@ class PaxosObserver : public ClusterObserver {
   }
   void on_request(const faultrig::Message&) override {}
   void on_reply(const faultrig::Message&) override {}
+  // Describes two running nodes whose state machines differ, or returns an empty string if all
+  // agree.
   std::string disagreement(std::span<const Node* const> nodes) const override {
     const PaxosNode<Machine>* first = nullptr;
     for (const Node* each : nodes) {
