@@ -27,6 +27,8 @@ struct BranchFlags {
   bool quiet = false;
 };
 
+// Implements `faultrig branch`: continues a stored run from some moment with other seeds or faults.
+// Without --at, --with or --without, finds when its failure became inevitable.
 ExitCode branch_command(const BranchFlags& flags);
 
 // Registers the subcommand. If the command line selects it, parsing sets `command`.

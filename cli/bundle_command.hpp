@@ -22,6 +22,8 @@ struct BundleFlags {
   std::string runs_folder = "runs";
 };
 
+// Implements `faultrig bundle`: packs a deterministic run into one file that replays elsewhere, or
+// unpacks such a file into a run folder.
 ExitCode bundle_command(const BundleFlags& flags);
 
 // Registers the subcommand. If the command line selects it, parsing sets `command`.

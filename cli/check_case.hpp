@@ -54,19 +54,22 @@ struct LongCase {
   std::size_t operations = 0;
   Verdict verdict;
 };
-// Checks such a file. Returns nothing if it is another kind of file, or if the flags ask for more
-// than a verdict. Requires flags that `refuse_check_flags` accepts. Throws ReadingTooLong.
+// Checks a very large register history for linearizability without loading the whole file. Returns
+// nullopt if the usual loader is needed, as for a small file, another kind of history or flags that
+// ask for more than a verdict. The flags must have passed `refuse_check_flags`. Throws
+// ReadingTooLong.
 std::optional<LongCase> judge_long_case(const std::string& name, const CheckFlags& flags,
                                         const CheckBudget& budget);
 
-// Throws UsageError for flags that no file could satisfy.
+// Throws UsageError if the flags of `faultrig check` are invalid or contradict each other.
 void refuse_check_flags(const CheckFlags& flags);
 
 // Loads all histories of a file, usually one. A drawing names its model and initial value, and some
 // logs name their model; flags override these. Throws HistoryError, HistoryTooLarge, UsageError,
 // EnvironmentError, or std::bad_alloc beyond --check-limit.
 std::vector<CheckCase> load_cases(const std::string& name, const CheckFlags& flags);
-// Replaces the compact history of a case, and its sample, by all operations. Throws the same.
+// Replaces the compact history and the sample in `loaded` with the full history, which may mean
+// reading the file again. Throws the same errors as `load_cases`.
 void expand_case(CheckCase& loaded, const CheckFlags& flags);
 // Reads the files as nodes' logs and checks them against --rules.
 CheckCase load_log_case(const CheckFlags& flags);

@@ -21,9 +21,11 @@ namespace faultrig {
 // Parses a limit into `budget`. It has a time (90s, 5m, 500000steps), a size (512MiB, 4GiB), or
 // both in any order. An omitted part keeps its value. Throws UsageError.
 void apply_check_limit(const std::string& text, CheckBudget& budget);
-// Returns the limit's size in bytes, or 0 if it has none. Throws UsageError.
+// Returns the memory size in a --check-limit value in bytes, or 0 if it has none. Throws
+// UsageError.
 std::size_t memory_in_check_limit(const std::string& text);
-// Returns that size, or by default 90 % of the host's available memory.
+// Returns how many bytes loading a history may use: the size in the --check-limit value `text`, or
+// else 90 % of the host's available memory.
 std::size_t memory_for_reading(const std::string& text);
 
 // Describes an external limit on this process's memory, such as "the 190 MiB that `ulimit -v`
@@ -34,7 +36,8 @@ std::string memory_limited_outside();
 // already `spent`.
 class CheckClock {
  public:
-  // `limit` has the syntax above, and may be empty. Throws UsageError.
+  // Sets the deadline to 95 % of the time in `limit`, a --check-limit value such as "60s,4GiB",
+  // less `spent`. Without a time there is no deadline. Throws UsageError.
   explicit CheckClock(const std::string& limit, std::chrono::nanoseconds spent = {});
   // Returns a token that requests a stop at the deadline, as long as this object exists.
   std::stop_token token() const;
@@ -51,7 +54,9 @@ class CheckClock {
 // polls the deadline rarely or never. Without a limit in seconds it does nothing.
 class Watchdog {
  public:
-  // `too_late` must not throw. The destructor waits for it to return. Throws UsageError.
+  // Starts a timer that calls `too_late` on another thread once the time in `limit` is exceeded by
+  // 2 %, counting `spent`. `too_late` must not throw, and the destructor waits for it to return.
+  // Throws UsageError.
   Watchdog(const std::string& limit, std::chrono::nanoseconds spent,
            std::function<void()> too_late);
 

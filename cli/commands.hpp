@@ -135,22 +135,36 @@ struct DoctorFlags {
   std::string runs_folder = "runs";
 };
 
-// Implements `faultrig run`, as each function below implements the subcommand of its name.
+// Implements `faultrig run`: tests the target in one run, or in many if the flags ask for a search
+// or several seeds.
 ExitCode run_command(const RunFlags& flags);
+// Implements `faultrig check`: checks recorded histories, runs or logs, and prints the verdicts.
 ExitCode check_command(const CheckFlags& flags);
+// Implements `faultrig selftest`: runs a target with each of its planted bugs, and reports which
+// were detected.
 ExitCode selftest_command(const SelftestFlags& flags);
+// Implements `faultrig replay`: repeats a stored deterministic run, and verifies that it is the
+// same.
 ExitCode replay_command(const ReplayFlags& flags);
+// Implements `faultrig shrink`: searches for a smaller run with the same failure, and stores it.
 ExitCode shrink_command(const ShrinkFlags& flags);
+// Implements `faultrig list`: prints the available targets, workloads, faults or another topic.
 ExitCode list_command(const ListFlags& flags);
+// Implements `faultrig doctor`: prints what this host lacks for runs, and how to fix it. It fails
+// only if something required is missing.
 ExitCode doctor_command(const DoctorFlags& flags);
+// Implements `faultrig show`: prints the path of a run's HTML report, and opens it in a browser.
 ExitCode show_command(const ShowFlags& flags);
+// Implements `faultrig clean`: removes the resources that killed runs and graders left behind.
 ExitCode clean_command(const CleanFlags& flags);
+// Implements `faultrig client test`: tests a user's client against a misbehaving server. Returns
+// ExitCode::anomaly if the client would cause wrong verdicts or useless runs.
 ExitCode client_test_command(const ClientTestFlags& flags);
 
 // Returns the topics that `faultrig list` accepts.
 const std::vector<std::string>& listable();
 
-// Parses and runs; returns the process's exit code.
+// Parses the arguments, runs the subcommand that they select, and returns the process's exit code.
 int run_command_line(int argc, char** argv);
 
 }  // namespace faultrig

@@ -17,8 +17,9 @@ namespace faultrig {
 std::unique_ptr<CompactHistory> read_compact_file(const std::string& name, unsigned threads,
                                                   ReadOptions& options);
 
-// A few operations that imply the same check, notes and warnings as all of them. Returns nothing if
-// the history is small, or is not one of plain registers or transactions.
+// Returns a small sample of a large history, from which the checker, notes and warnings can be
+// chosen. Returns nullopt if the history is small, is not one of plain registers or transactions,
+// or has too little activity in the sample.
 std::optional<History> representative_sample(const CompactHistory& history);
 
 // Checks a case that has a compact history. Unless the verdict is valid, it calls `expand`, which

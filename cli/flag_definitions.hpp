@@ -18,6 +18,7 @@ auto* add(auto* parser, const char* name, auto& value, const char* type, const s
   return parser->add_option(name, value, help)->type_name(type)->default_str(fallback);
 }
 
+// Adds the option --runs, which sets `folder`, to the parser.
 void add_runs_folder(auto* parser, std::string& folder) {
   add(parser, "--runs", folder, "FOLDER", "Folder in which runs are stored", "runs");
 }

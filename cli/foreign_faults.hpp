@@ -16,6 +16,7 @@
 
 namespace faultrig {
 
+// Pairs the start and stop events of a Jepsen-style nemesis into faults with start and end times.
 std::vector<FaultRecord> faults_of_nemesis(std::span<const NemesisEvent> events);
 
 }  // namespace faultrig

@@ -27,10 +27,12 @@ struct InitFlags {
   std::optional<int> port = {};
 };
 
-// Throws UsageError for a language that has no kit, EnvironmentError when a file cannot be written.
+// Implements `faultrig init`: writes the starter files for a node, an HTTP service, an example
+// application or a suite. Throws UsageError for a language that has no kit, and EnvironmentError if
+// a file cannot be written.
 ExitCode init_command(const InitFlags& flags);
 
-// Adds the remaining options to the parser of `init`.
+// Adds --command and --port to the parser of `faultrig init`, and sets the help of its argument.
 void add_init_options(CLI::App& init, InitFlags& flags);
 
 // Returns the languages that have a kit, sorted.

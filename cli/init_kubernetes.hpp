@@ -14,7 +14,8 @@ struct InitKubernetesFlags {
   std::string folder = ".";
 };
 
-// Throws UsageError and EnvironmentError.
+// Inspects the pods of a running StatefulSet, and writes a target.toml for it. Throws UsageError,
+// for example if that file exists, or EnvironmentError.
 ExitCode init_kubernetes(const InitKubernetesFlags& flags);
 
 }  // namespace faultrig

@@ -8,9 +8,10 @@
 
 namespace faultrig {
 
-// Returns that page for a run folder or a history file, or nothing if all its formats are known.
-// Throws EnvironmentError if a file cannot be read. Cost: linear in the files, but if nothing is
-// newer, only the history's first line is read.
+// Returns an HTML page that says that a newer faultrig wrote this run folder or history file, and
+// shows what can still be read. Returns nullopt if all its formats are known. Throws
+// EnvironmentError if a file cannot be read. Cost: linear in the files, but if nothing is newer,
+// only the history's first line is read.
 std::optional<std::string> page_of_newer_run(const std::filesystem::path& run);
 
 }  // namespace faultrig

@@ -45,10 +45,13 @@ class RunSummaries {
 class RunsSite {
  public:
   explicit RunsSite(const std::filesystem::path& runs) : runs_(runs), summaries_(runs) {}
+  // Serves the page for this URL: the list of runs, a comparison, a run's page or file, or a 404.
   live::WebResponse answer(const live::UrlTarget& target);
 
  private:
+  // Serves the list of runs, filtered and paged by the URL's query.
   live::WebResponse list(const live::UrlTarget& target);
+  // Serves a comparison of the runs `a` and `b` in the URL's query, or a prompt if one is missing.
   live::WebResponse compare(const live::UrlTarget& target);
   // Serves the report, the live data or a text file of a run. `path` is what follows "/run/".
   live::WebResponse part_of_run(const std::string& path);

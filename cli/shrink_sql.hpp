@@ -8,7 +8,8 @@
 
 namespace faultrig {
 
-// Shrinks the run into SQL scripts. Returns nothing unless it is a live run with an SQL anomaly.
+// Shrinks the transaction anomalies of a live SQL run into scripts, by replaying them on a cluster.
+// Returns nullopt for any other kind of run. Throws UsageError if it has no such anomaly.
 std::optional<ExitCode> shrink_sql_run(const StoredRun& stored, const ShrinkFlags& flags);
 
 }  // namespace faultrig

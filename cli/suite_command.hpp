@@ -56,7 +56,10 @@ struct DiffFlags {
   std::string after;
 };
 
+// Implements `faultrig suite`: runs the selected entries of a test matrix, and writes the reports.
 ExitCode suite_command(const SuiteFlags& flags);
+// Implements `faultrig merge`: combines the results of a suite's shards into one set of reports. A
+// missing shard counts as an environment failure.
 ExitCode merge_command(const MergeFlags& flags);
 // Prints the differences. Exits with 1 if `after` has an anomaly that `before` lacks, else with 0.
 ExitCode diff_command(const DiffFlags& flags);

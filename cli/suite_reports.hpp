@@ -38,11 +38,12 @@ class SuiteDisplay {
  public:
   // `cells` is the number of cells that will run.
   SuiteDisplay(std::size_t cells, bool is_quiet);
-  // Counts a finished cell, and prints its line if it gets one.
+  // Counts a finished cell of the test matrix and, unless quiet, prints its result. A pass is not
+  // printed on a terminal or in a large suite.
   void ended(const CellResult& result);
   // Updates the progress line, at a limited rate. `longest` is the longest-running cell.
   void tick(std::size_t running, const std::string& longest);
-  // Removes the live line.
+  // Erases the progress line from the terminal.
   void finish() const;
 
  private:

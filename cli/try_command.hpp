@@ -14,6 +14,8 @@ class App;
 
 namespace faultrig {
 
+// Implements `faultrig try`: starts the nodes without faults, sends a few requests and prints each
+// response, to check the setup. It checks no history.
 ExitCode try_command(RunFlags flags);
 
 // Registers the subcommand. If the command line selects it, parsing sets `command`.

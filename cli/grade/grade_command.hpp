@@ -50,11 +50,14 @@ struct LabFlags {
   bool for_students = false;           // without hidden seeds, solutions and the grader itself
 };
 
+// Implements `faultrig grade`: grades students' submissions against a lab, and writes the reports.
+// With --seed it only runs and shows that seed.
 ExitCode grade_command(const GradeFlags& flags);
 // The entry point of a worker process, which grades one submission for `grade_command`.
 ExitCode grade_worker_command(const GradeFlags& flags);
 // Validates a lab: grades its own solutions and compares the grades with solutions.toml.
 ExitCode lab_check_command(const LabFlags& flags);
+// Implements `faultrig lab package`: writes a lab as a zip file for Gradescope or for students.
 ExitCode lab_package_command(const LabFlags& flags);
 
 // Registers the subcommands. If the command line selects one, parsing sets `command`.

@@ -13,8 +13,8 @@ namespace faultrig {
 // files.
 const std::map<std::string, Key>& input_formats();
 
-// Returns the key that a key's `definition` refers to. Throws std::out_of_range for an unknown
-// name.
+// Returns the declaration of a table or value that input formats share by name, such as "nemesis".
+// Throws std::out_of_range for an unknown name.
 const Key& shared_definition(const std::string& name);
 
 // The keys that `--set` takes whatever the target, such as "workload.keys".

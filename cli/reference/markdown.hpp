@@ -14,6 +14,7 @@ class ReferencePage {
 
   void heading(int level, const std::string& title);
   void paragraph(const std::string& text);  // wrapped at 100 columns
+  // Appends the text as a fenced code block.
   void code(const std::string& text);
   void table(const std::vector<std::string>& header,
              const std::vector<std::vector<std::string>>& rows);
@@ -21,7 +22,7 @@ class ReferencePage {
   // Appends a table of these keys, which are at `path` in a file, and then a section for each
   // nested table. A table that the page already has is only linked to.
   void keys(const std::vector<Key>& keys, const std::string& path, int level = 2);
-  // The same under a heading such as `[node]`, after the table's summary.
+  // Appends a section on one TOML table: a heading such as `[node]`, its summary and its keys.
   void section(const Key& table, const std::string& path, int level = 2);
 
   const std::string& text() const { return text_; }

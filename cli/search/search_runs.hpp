@@ -12,10 +12,16 @@ class App;
 
 namespace faultrig {
 
-ExitCode run_seeds(Runner& runner, const RunFlags& flags);   // --seeds and --until-anomaly
-ExitCode run_search(Runner& runner, const RunFlags& flags);  // --search on a deterministic backend
-ExitCode run_hunt(Experiment experiment, const RunFlags& flags);  // --search on a live backend
-// --exhaustive. It resolves the plan itself, because it looks for the smallest possible cluster.
+// Runs the same plan with many seeds (--seeds, --until-anomaly), and prints how often it failed.
+ExitCode run_seeds(Runner& runner, const RunFlags& flags);
+// Runs --search on a deterministic backend: looks for failures in variations of the run, and prints
+// a summary.
+ExitCode run_search(Runner& runner, const RunFlags& flags);
+// Runs --search on a live backend: tries varied plans within the time budget, shrinks the failures
+// and writes a report.
+ExitCode run_hunt(Experiment experiment, const RunFlags& flags);
+// Runs --exhaustive: simulates every interleaving of a few operations on the smallest possible
+// cluster, within the flags' bounds, and prints what it covered.
 ExitCode run_exhaustive(const RunFlags& flags);
 
 // Returns the range of --seeds, or else `count` seeds from `first`. Throws UsageError.
