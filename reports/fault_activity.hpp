@@ -24,6 +24,7 @@ struct FaultActivity {
   CountByKind under_any;  // completed while at least one fault was active
 };
 
+// Counts, by `f`, the operations that succeeded during each fault and during any fault.
 FaultActivity fault_activity(std::span<const Operation> operations,
                              std::span<const FaultRecord> faults);
 

@@ -42,6 +42,8 @@ struct ItemGrade {
   std::string basis;  // identifies the inputs, so a grade can be reused; may be empty
   std::optional<int> override_points;  // points set by the staff, which override the result
 
+  // Returns the points awarded: the staff's override, or else all for a passed item and 0
+  // otherwise.
   int points() const {
     return override_points.value_or(status == ItemStatus::earned ? max_points : 0);
   }

@@ -9,6 +9,8 @@
 
 namespace faultrig {
 
+// Returns the content of report.html, a self-contained page with the verdict, explanation and
+// charts.
 std::string html_report(const Report& report);
 
 // Returns the page's content security policy. Only the page of a run in progress may contact its

@@ -14,12 +14,15 @@
 
 namespace faultrig {
 
+// Returns a JUnit XML document with a test case for each checker. Invalid is a failure, and unknown
+// is an error.
 std::string junit_xml(const Report& report);
 
-// These build a document for several histories: a <testsuite> for each report or unreadable file,
-// and the document that encloses them.
+// Returns one <testsuite> element for `junit_document`, with a test case for each checker.
 std::string junit_suite(const Report& report);
+// Returns a <testsuite> element whose only case reports `error` for an unreadable history file.
 std::string junit_suite(const std::string& file, const std::string& error);
+// Wraps <testsuite> elements into a complete JUnit XML document.
 std::string junit_document(const std::vector<std::string>& suites);
 
 }  // namespace faultrig

@@ -13,7 +13,8 @@
 
 namespace faultrig {
 
-// Returns the figures as sentences; empty if messages were not counted and nothing was added.
+// Returns report lines on the messages per operation, and on the time until an added element is
+// visible on all nodes. Figures that were not measured are left out.
 std::vector<std::string> message_words(const Report& report);
 // Returns the message counts as JSON; nil if messages were not counted.
 Value messages_value(const Report& report);

@@ -88,6 +88,8 @@ struct LiveSearchReport {
 
 // Returns a summary like "41 runs: 30 valid, 8 invalid, 3 unknown; 2 distinct findings".
 std::string search_counts(const LiveSearchReport& report);
+// Returns the terminal report of a search: each finding with the command that reproduces it, then
+// warnings and what was not tried.
 std::string search_text(const LiveSearchReport& report);
 // Returns the HTML page. `link_prefix` is the path from the page to the report's folder, for links
 // to runs.

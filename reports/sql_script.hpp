@@ -23,6 +23,7 @@ std::string sql_script(const SqlReproduction& found, const SqlSetup& setup);
 // Returns a shell script that runs the schedule. The script exits with 1 if the server responds as
 // it did in the recorded execution, with 0 if it does not, and with 2 if it cannot be reached.
 std::string sql_shell_script(const SqlReproduction& found, const SqlSetup& setup);
+// Returns a spec for PostgreSQL's isolation tester that runs the anomaly's statements in order.
 std::string isolation_tester_spec(const SqlReproduction& found, const SqlSetup& setup);
 
 }  // namespace faultrig

@@ -14,12 +14,15 @@
 
 namespace faultrig {
 
-std::string seconds(Time time);  // "3.210 s"
+// Formats a time in seconds, rounded to milliseconds: "3.210 s".
+std::string seconds(Time time);
 // Formats the difference between the two times as `seconds` rounds them, so that the figures add
 // up.
 std::string seconds_between(Time from, Time to);
-std::string until(const std::optional<Time>& time);               // "6.000 s", or "the end"
-std::string counted(std::uint64_t count, std::string_view noun);  // "1 read", "2 reads"
+// Formats the end of a period: "6.000 s", or "the end" if there is no time.
+std::string until(const std::optional<Time>& time);
+// Formats a count with its noun in the singular or plural: "1 read", "2 reads".
+std::string counted(std::uint64_t count, std::string_view noun);
 // Joins items as an English list: "n1", "n1 and n2", "n1, n2 and n3"; "nothing" if there are none.
 std::string listed(const std::vector<std::string>& words);
 // The length in bytes beyond which reports shorten a value.
@@ -31,8 +34,7 @@ std::string capital(std::string text);
 // Removes trailing remarks in parentheses: "n1 takes write 5 (it has [3,1])" becomes "n1 takes
 // write 5".
 std::string without_asides(std::string text);
-// Formats a statistic: "4 injected". Its name is a stable JSON key, so an unclear one is replaced
-// only here.
+// Formats a statistic as its figure and name. The stored name "struck" is shown as in "4 injected".
 std::string statistic_words(const std::string& name, const std::string& figure);
 std::string verdict_word(Validity validity);  // "VALID", "UNKNOWN", "INVALID"
 // Returns the display name of a check. It differs from the stored name for a Lua workload.

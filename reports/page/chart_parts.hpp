@@ -25,15 +25,18 @@ double in_seconds(Duration time);
 struct Scale {
   Time from{};
   Time to{};
+  // Returns the SVG x coordinate of a time, clamped to the plot.
   double x(Time time) const {
     const double share = in_seconds(time - from) / std::max(1e-9, in_seconds(to - from));
     return left + columns * std::clamp(share, 0.0, 1.0);
   }
+  // Returns the index of the plot column that contains the time, clamped to the plot.
   int column(Time time) const {
     return std::clamp(static_cast<int>(x(time)) - left, 0, columns - 1);
   }
 };
 
+// Appends formatted text to `out`, without escaping it.
 template <typename... Arguments>
 void put(std::string& out, fmt::format_string<Arguments...> form, Arguments&&... arguments) {
   out += fmt::format(form, std::forward<Arguments>(arguments)...);
@@ -41,6 +44,7 @@ void put(std::string& out, fmt::format_string<Arguments...> form, Arguments&&...
 
 // Truncates a text to about `most` bytes, and adds an ellipsis if it was longer.
 std::string brief(const std::string& text, std::size_t most);
+// Appends an SVG <text> element of class `css` to `out`, and escapes the text.
 void put_text(std::string& out, double x, double y, std::string_view css, std::string_view text);
 // Draws a band over the time in which a fault was active, with a tooltip that describes it.
 void put_band(std::string& out, const Scale& scale, const FaultRecord& fault, std::string_view css,
@@ -53,6 +57,7 @@ inline constexpr double strip_height = 16;
 struct Plot {
   double from = 0, to = 0, bottom = 0;
   Time last{1};
+  // Returns the SVG x coordinate of a time, clamped to the plot.
   double x(Time time) const {
     return from + (to - from) * std::clamp(in_seconds(time) / in_seconds(last), 0.0, 1.0);
   }

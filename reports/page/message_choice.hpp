@@ -42,6 +42,8 @@ struct MessageChoice {
   std::uint64_t left_out = 0;           // the number of relevant messages omitted
 };
 
+// Selects the few network messages and node events that best explain a violation, for its
+// space-time diagram. The result points into `log`.
 MessageChoice choose_messages(const MessageLog& log, const MessageSubject& subject);
 
 }  // namespace faultrig

@@ -19,6 +19,7 @@
 
 namespace faultrig {
 
+// Returns the run's operations and facts as gzipped base64, for the script of the HTML report.
 std::string page_payload(const Report& report, const std::vector<Chapter>& chapters);
 
 // The operations of a history as columns of small numbers, for the page that a browser shows: after
@@ -40,6 +41,7 @@ struct PageColumns {
   bool has_short_texts = false;     // there was so much text that later values were cut shorter
 };
 
+// Encodes the operations as compact binary columns and string tables, for the HTML report's script.
 PageColumns columns_of(std::span<const Operation> operations);
 
 // Compresses bytes with gzip (RFC 1952).

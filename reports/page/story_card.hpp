@@ -28,8 +28,8 @@ std::string messages_figure(const Report& report, const Chapter& chapter, bool i
 // Returns the first violated invariant about the nodes' internal state, a likely root cause;
 // nullptr if there is none.
 const BrokenInvariant* first_sign(const Report& report);
-// Returns the label for that violation: "First sign inside", or "Inside" if clients saw the anomaly
-// before it.
+// Returns the label for a violated internal invariant: "First sign inside", or just "Inside" if it
+// came after the operations of the anomaly in `told`.
 std::string_view words_for_sign(const BrokenInvariant& sign, const Chapter& told);
 // Returns the time up to which the report needs the run's messages; nullopt if there is no
 // violation.

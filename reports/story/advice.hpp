@@ -32,13 +32,17 @@ std::optional<WayOn> way_to_be_surer(const Report& report);
 // Returns the caveats of a valid run: what it did not test, and anything unusual. Cost: linear.
 std::vector<std::string> remarks_on_valid(const Report& report);
 
-// These return one sentence on a common cause of the anomaly, or an empty string. It is the
-// fallback if nothing better is known; a simulated run is instead compared with planted bugs
+// Returns a hint on what commonly causes this kind of linearizability anomaly, or an empty string.
+// These hints are fallbacks; a simulated run is instead compared with planted bugs
 // (runner/hints/signature).
 std::string likely_cause_of(Shape shape);
+// Returns a hint on what commonly causes the first finding, or an empty string if none is known.
 std::string likely_cause_of(const BrokenProperties& evidence, std::string_view checker);
+// Returns a hint on what commonly breaks this invariant, or an empty string if none is known.
 std::string likely_cause_of(const BrokenInvariant& broken);
+// Returns a fixed hint on what commonly causes violations of causal consistency.
 std::string likely_cause_of_causal_anomaly();
+// Returns a fixed hint on what commonly causes a wrong total in the bank workload.
 std::string likely_cause_of_wrong_total();
 // Adapts a common cause to this run, replacing it if the run lacks the replicas or faults that it
 // mentions. `from` is when the last acknowledged write of the anomaly was sent. Faults that began

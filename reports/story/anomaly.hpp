@@ -49,16 +49,20 @@ struct Anomaly {
 // be empty.
 Anomaly recognise(const NotLinearizable& evidence, std::span<const Operation> operations);
 
-// Returns the whole core if it is short, and otherwise the part that ends where the search got
-// stuck.
+// Returns at most 40 operations of the counterexample: all of a short one, or else those that lead
+// up to where the search for a linearization got stuck.
 std::span<const Operation> operations_near_failure(const NotLinearizable& evidence);
 
-// Each of these classifies the violations of one kind of object. It returns `unexplained`, without
-// sentences, for other models and if no pattern fits.
+// Names and describes a linearizability violation of a collection, such as a lost element. Returns
+// Shape::unexplained, without sentences, for other models or if no pattern fits.
 Anomaly classify_collection_anomaly(const NotLinearizable& evidence,
                                     std::span<const Operation> operations);
+// Names and describes a linearizability violation of a register, such as a stale read. Returns
+// Shape::unexplained, without sentences, for other models or if no pattern fits.
 Anomaly classify_register_anomaly(const NotLinearizable& evidence,
                                   std::span<const Operation> operations);
+// Names and describes a linearizability violation of a lock, such as two holders at once. Returns
+// Shape::unexplained, without sentences, for other models or if no pattern fits.
 Anomaly classify_lock_anomaly(const NotLinearizable& evidence,
                               std::span<const Operation> operations);
 

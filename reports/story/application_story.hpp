@@ -14,7 +14,8 @@ bool is_application(const RunRecord& record);
 // otherwise an empty string.
 std::string missing_long_faults(const RunRecord& record);
 
-// Rewrites the parts of a finished chapter that concern applications, if there are any.
+// Rewrites a violation's explanation in terms of retries, lost replies and caches. It applies only
+// to runs of an application and to the exactly-once, delivery and freshness checks.
 void explain_for_application(const Report& report, const Verdict& verdict, Chapter& chapter);
 
 }  // namespace faultrig

@@ -14,15 +14,21 @@
 
 namespace faultrig {
 
-// Each overload fills in `chapter` with the explanation of one kind of evidence.
+// Fills in `chapter` with the explanation of a linearizability violation and its counterexample.
 void explain_evidence(const NotLinearizable& evidence, const Verdict& verdict, const Report& report,
                       Chapter& chapter);
+// Fills in `chapter` with the operations that violate causal consistency, and why no order fits
+// them.
 void explain_evidence(const NotCausal& evidence, const Verdict& verdict, const Report& report,
                       Chapter& chapter);
+// Fills in `chapter` with the explanation of the first isolation anomaly; others go into its
+// details.
 void explain_evidence(const NotIsolated& evidence, const Verdict& verdict, const Report& report,
                       Chapter& chapter);
+// Fills in `chapter` with the first, worst and last invalid bank read, and a chart of the totals.
 void explain_evidence(const BrokenBank& evidence, const Verdict& verdict, const Report& report,
                       Chapter& chapter);
+// Fills in `chapter` with one example of each violated property, such as a lost element.
 void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
                       const Report& report, Chapter& chapter);
 
@@ -44,7 +50,11 @@ struct ClientCauses {
   bool misreported_failure = true;  // an operation took effect although it was reported as failed
   bool retry = true;                // a request was sent again without a record
 };
+// Returns which client mistakes (a hidden retry, a misreported failure) could make a correct system
+// show this kind of anomaly.
 ClientCauses client_causes_of(Shape shape);
+// Returns which client mistakes (a hidden retry, a misreported failure) could make a correct system
+// get this verdict.
 ClientCauses client_causes_of(const Verdict& verdict);
 
 // Returns the ways in which an anomaly on `key` could be a false alarm, each with whether it

@@ -37,9 +37,9 @@ bool is_cas_mismatch(const Operation& operation);
 // shortened.
 std::string operation_words(const Operation& operation);
 
-// These format the time and file position of the invocation and the completion: " at 3.912 s (event
-// 7)", " (line 12)".
+// Formats the invocation's time and file position: " at 3.912 s (event 7)", or " (line 12)".
 std::string invocation_time_text(const Operation& operation);
+// Formats the completion's time and file position: " at 3.950 s (event 8)", or " (line 13)".
 std::string completion_time_text(const Operation& operation);
 // Formats the gap between the completion of `before` and the invocation of `after`: "0.213 s
 // later", or "after that" without times.

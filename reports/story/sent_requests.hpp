@@ -8,9 +8,11 @@
 
 namespace faultrig {
 
-// These render the requests behind a chapter's operations, as text or HTML. The result is empty if
-// the run has no transcript of them.
+// Returns, as text, the requests and responses behind the operations that the chapter cites. It is
+// empty if the run has no transcript of them.
 std::string sent_requests_text(const Report& report, const Chapter& chapter);
+// Returns, as HTML, the requests and responses behind the operations that the chapter cites, and
+// any minimal SQL script. It is empty if the run has no transcript of them.
 std::string sent_requests_html(const Report& report, const Chapter& chapter);
 
 }  // namespace faultrig

@@ -88,18 +88,22 @@ struct Story {
 // Builds the explanation of a report, with a chapter for each verdict that is not valid.
 Story tell(const Report& report);
 
-// These render the explanation as plain text of at most 98 columns, except for drawings. A valid
+// Explains the report's verdicts in plain text of at most 98 columns, except for drawings. A valid
 // run takes one line, plus any warnings about failed requests.
 std::string story(const Report& report);
+// Renders an explanation that `tell` has already built for this report as plain text.
 std::string story(const Report& report, const Story& explanation);
 // Returns the verdict in one sentence (Story::lead).
 std::string lead(const Report& report);
 
-// These draw the counterexample as a case for a test file: `check linearizable model=...`, a
-// timeline, and `invalid`. The result is empty if there are too many operations, or they are not a
-// violation on their own.
+// Draws the counterexample as a test case in text: `check linearizable model=...`, a timeline, and
+// `invalid`. Returns an empty string if the drawing would be too large.
 std::string drawn_core(const NotLinearizable& evidence);
+// Draws the operations that violate causal consistency as a text timeline that `faultrig check`
+// reads. Returns an empty string if the drawing would be too large.
 std::string drawn_contradiction(const NotCausal& evidence);
+// Draws the first finding's operations as a text timeline that `faultrig check` reads. Returns an
+// empty string if they are not a violation on their own, or the drawing would be too large.
 std::string drawn_finding(const BrokenProperties& evidence);
 
 // Returns whether the run's hints may name a known bug, and so replace the generic likely cause.

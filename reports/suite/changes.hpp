@@ -39,6 +39,8 @@ struct SuiteChanges {
   std::size_t added = 0;
   std::size_t removed = 0;
 };
+// Compares two results of a suite by cell id: what got worse or better, and which problems are new
+// or gone. The result points into both arguments.
 SuiteChanges changes_between(const SuiteResults& before, const SuiteResults& after);
 // Returns whether a cell has an anomaly that had none before, or an anomaly appears that no cell
 // had.
