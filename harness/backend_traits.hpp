@@ -32,7 +32,7 @@ inline constexpr BackendTraits all_backend_traits[] = {
     {.name = "machine", .is_deterministic = true, .runs_in_vm = true},
 };
 
-// A backend that is not in the table has none of the traits.
+// Returns the traits of the named backend, all of which are false for an unknown name.
 constexpr BackendTraits traits_of(std::string_view backend) {
   for (const BackendTraits& traits : all_backend_traits) {
     if (traits.name == backend) return traits;

@@ -46,7 +46,7 @@ enum class Capability {
   members       // nodes that join and leave the system
 };
 std::string_view to_string(Capability capability);
-// Returns true for the first five capabilities, which LinkControl provides.
+// Returns whether the capability is one for network faults, which LinkControl provides.
 inline bool needs_links(Capability capability) { return capability <= Capability::client_links; }
 
 // A `stopped` node was killed by faultrig or never started. An `exited` node ended by itself.
@@ -180,7 +180,8 @@ class LinkControl {
 class ClockControl {
  public:
   virtual ~ClockControl() = default;
-  // A default ClockSetting restores the true time. The monotonic clock never goes back.
+  // Sets how the node's clocks deviate from the true time. A default ClockSetting restores the true
+  // time. The monotonic clock never goes back.
   virtual void set_clock(const NodeName& node, const ClockSetting& setting) = 0;
   // Measures how far the node's wall clock is from the true time.
   virtual std::chrono::nanoseconds clock_offset(const NodeName& node) = 0;
@@ -192,6 +193,7 @@ class ClockControl {
 class DiskControl {
  public:
   virtual ~DiskControl() = default;
+  // Makes the node's disk slow, full or failing. A default DiskRule heals it.
   virtual void set_disk(const NodeName& node, const DiskRule& rule) = 0;
   virtual DiskCounters disk_counters(const NodeName& node) = 0;
   // Corrupts the files of a node that is down. The node notices when it next reads them.
@@ -203,12 +205,16 @@ class CrashPointControl {
   virtual ~CrashPointControl() = default;
   // Sets the sites at which the node's disk stalls, and lets a stalled disk continue.
   virtual void set_crash_points(const NodeName& node, const CrashPointRule& rule) = 0;
+  // Returns the file operation at which the node's disk is stalled, if any, and how often the node
+  // has reached each crash point.
   virtual CrashPointStatus crash_points(const NodeName& node) = 0;
 };
 
 class StallControl {
  public:
   virtual ~StallControl() = default;
+  // Sets how often and how long the node's threads are delayed after system calls. A default
+  // StallRule ends the stalls.
   virtual void set_stalls(const NodeName& node, const StallRule& rule) = 0;
   // How many stalls the node's threads have begun so far.
   virtual std::uint64_t stall_count(const NodeName& node) = 0;
@@ -280,10 +286,12 @@ class Cluster {
 
   virtual std::string backend() const = 0;  // "local", "sim" ...
   virtual const std::vector<NodeName>& nodes() const = 0;
+  // Returns the names of the hosts on which clients run, such as "c1".
   virtual const std::vector<std::string>& client_machines() const = 0;
   // Returns why the backend lacks the capability and how to enable it, or "" if it is supported.
   virtual std::string cannot(Capability capability) const = 0;
 
+  // Returns the backend's interfaces for injecting faults. Unsupported ones are null.
   virtual ClusterControls controls() = 0;
   LinkControl& links() { return *controls().links; }
   ClusterDiagnostics& diagnostics() { return *controls().diagnostics; }
@@ -330,9 +338,11 @@ class Cluster {
   virtual std::vector<TraceEvent> new_trace() = 0;
 
  protected:
+  // Throws an EnvironmentError that says why the backend lacks the capability.
   [[noreturn]] void unsupported(Capability capability) const;
 
  private:
+  // Returns `*control`, or throws EnvironmentError for the missing capability if it is null.
   template <typename Control>
   Control& required(Control* control, Capability capability) const {
     if (control == nullptr) unsupported(capability);

@@ -39,6 +39,7 @@ struct LinkRule {
   // and may wait for a reply for hours. Only the live switch does this.
   bool resets_receiver = false;
 
+  // Returns whether this is the default rule, that of a healthy link.
   bool is_clear() const { return *this == LinkRule{}; }
   friend bool operator==(const LinkRule&, const LinkRule&) = default;
 };

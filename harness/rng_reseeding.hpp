@@ -27,6 +27,8 @@ class RngReseeding final : public DrawLog {
     seed_ = seed;
     clock_ = &at_;
   }
+  // Returns a random draw unchanged before the time of reseeding, and mixed with the new seed after
+  // it.
   std::uint64_t turned(std::uint64_t stream, std::uint64_t value) const override {
     const bool has_turned = clock_ != nullptr && *clock_ >= at_;
     return has_turned ? mix64(value ^ mix64(stream ^ mix64(seed_))) : value;

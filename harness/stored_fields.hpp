@@ -40,6 +40,7 @@ class StoredFields {
   StoredFields() = default;                                         // writes
   explicit StoredFields(const Value& stored) : stored_(&stored) {}  // reads
 
+  // Reads the JSON field `name` into `member`, or writes `member` to it, depending on the mode.
   template <typename T>
   void operator()(std::string_view name, T& member) {
     if (is_reading()) {
@@ -72,6 +73,7 @@ class StoredFields {
 
   bool is_reading() const { return stored_ != nullptr; }
   const Value& stored() const { return *stored_; }  // only while reading
+  // Moves out the fields that have been written, as a JSON object.
   Value take_written() { return std::move(written_); }
 
  private:

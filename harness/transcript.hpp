@@ -51,6 +51,7 @@ struct SqlSetup {
 
 // Formats one line of the file. `event` is the index of the operation's invocation in the history.
 std::string transcript_line(std::int64_t event, const std::vector<SentRequest>& requests);
+// Formats the line of transcript.jsonl that describes the run's SQL server, schema and statements.
 std::string transcript_line(const SqlSetup& setup);
 
 // Looks up the requests of an operation in the text of transcript.jsonl.
@@ -59,6 +60,8 @@ class Transcript {
   // Lines that are damaged count as missing.
   explicit Transcript(std::string text);
 
+  // Returns the requests and responses of the operation whose invocation has this index in the
+  // history.
   std::vector<SentRequest> requests_of(std::int64_t event) const;
   const SqlSetup& sql() const { return sql_; }
 

@@ -70,6 +70,7 @@ struct WallClock {
 
  private:
   static constexpr std::int64_t least(std::int64_t a, std::int64_t b) { return a < b ? a : b; }
+  // Clamps `value` to the range from `low` to `high`.
   static constexpr std::int64_t between(std::int64_t low, std::int64_t value, std::int64_t high) {
     return value < low ? low : least(value, high);
   }

@@ -87,17 +87,25 @@ class CrashScanner {
   // Strips the "| " margin of a Python exception group. Returns "" for its separators and for all
   // members but the first.
   std::string_view without_group_margin(std::string_view line);
-  // These try to add the line to the last report, and return whether it belongs there.
+  // Tries to add the line to the last crash report, and returns whether it belongs there.
   bool continue_report(std::string_view line);
+  // Adds a frame or the exception to the open Python traceback. Returns whether the line belongs to
+  // it.
   bool continue_python(std::string_view line);
+  // Adds a line to the stack of the open Go panic. If it is not part of a frame, ends the stack and
+  // returns false.
   bool continue_go(std::string_view line);
   // Handles a stack frame or the heading of a backtrace, and returns whether the line belongs to a
   // report. A fatal signal's heading begins a report unless a recent fatal one explains it.
   bool take_frame(std::string_view line);
-  // These return whether the line began a report. Go's panic line is only remembered, until a
-  // "goroutine" line confirms it.
+  // Opens a crash report if the line begins one in any known runtime. Returns whether the line
+  // opened or updated a report.
   bool start_report(std::string_view line);
+  // Remembers a Go panic line. When a "goroutine" line confirms it, opens a report and returns
+  // true.
   bool start_go_panic(std::string_view line);
+  // Opens a report for a JVM or Node.js exception, usually at its first stack frame. Returns
+  // whether the line opened or completed a report.
   bool start_exception(std::string_view line);
   // Handles the version line that Node.js prints as it dies, by marking the exception before it as
   // fatal. Returns false if there is none.

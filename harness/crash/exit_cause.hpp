@@ -92,6 +92,8 @@ class ProcessLog {
   };
   // Removes and returns the report that explains the exit, if there is one.
   std::optional<CrashReport> take_cause(const ExitStatus& status, Time at);
+  // Converts a report from the log into this node's Crash, with its text shortened and safe to
+  // print.
   Crash crash_of(const CrashReport& report) const;
   // Moves a report that was not a crash from the scanner to `tracebacks_`.
   void record_as_traceback(std::size_t index, const std::string& exit = "");

@@ -100,8 +100,10 @@ class FaultInjector {
   // Returns the nodes that are currently not members of the cluster, so that clients can avoid
   // them.
   virtual std::set<std::string> outside() const { return {}; }
+  // Returns all faults injected so far, active or ended, in the order in which they started.
   virtual const std::vector<FaultRecord>& records() const = 0;
-  // Sorted by name; empty if the run has had no `crash-point` fault.
+  // Returns the file operations at which `crash-point` can kill a node, with their counts, sorted
+  // by name. Returns none if the run has had no such fault.
   virtual std::vector<CrashSite> crash_sites() const { return {}; }
 };
 

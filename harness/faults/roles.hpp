@@ -13,8 +13,10 @@ namespace faultrig {
 class Roles {
  public:
   explicit Roles(std::string leader_event) : leader_event_(std::move(leader_event)) {}
+  // Makes the event's node the leader if this is a leader event whose term is at least the highest
+  // so far.
   void observe(const TraceEvent& event);
-  // Empty until a leader event was seen.
+  // Returns the node that last announced leadership in the highest term, or nothing if none has.
   const std::optional<NodeName>& leader() const { return leader_; }
 
  private:

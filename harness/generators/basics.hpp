@@ -56,6 +56,7 @@ class FromLoad final : public Generator {
     after_ = state_;
     return after_.next(context);
   }
+  // Commits to the last offered operation, by adopting the state that follows it.
   void take() override { std::swap(state_, after_); }
   void update(const GeneratorContext&, const GeneratorEvent& event) override { state_.see(event); }
   std::unique_ptr<Generator> clone() const override { return std::make_unique<FromLoad>(*this); }
@@ -83,6 +84,7 @@ class FromState final : public Generator {
     if (!spec) return Exhausted{};
     return offer_now(*std::move(spec), context);
   }
+  // Commits to the last offered operation, by adopting the state that follows it.
   void take() override { std::swap(state_, after_); }
   std::unique_ptr<Generator> clone() const override { return std::make_unique<FromState>(*this); }
 

@@ -15,8 +15,8 @@ namespace faultrig {
 // Ends `inner` once `limit` has passed since its first operation, or since it was first polled if
 // it offered nothing then. Operations in flight are left to complete.
 GeneratorPtr time_limit(Duration limit, GeneratorPtr inner);
-// Like the above, but continues for up to `more` while `is_missing` returns true. That function is
-// polled once `limit` has passed.
+// Ends `inner` after `limit`, but extends that by up to `more` while `is_missing` returns true.
+// That function is polled once `limit` has passed.
 GeneratorPtr time_limit(Duration limit, GeneratorPtr inner, Duration more,
                         std::function<bool()> is_missing);
 

@@ -36,6 +36,7 @@ class Workers {
         first_(owned_->data()),
         count_(owned_->size()) {}
   Workers(std::initializer_list<WorkerId> ids) : Workers(std::vector<WorkerId>(ids)) {}
+  // Returns a set that refers to the sorted `ids` without copying them, and must not outlive them.
   static Workers view_of(const std::vector<WorkerId>& ids) {
     return Workers(ids.data(), ids.size());
   }
@@ -48,11 +49,12 @@ class Workers {
   WorkerId operator[](std::size_t place) const { return first_[place]; }
   bool contains(WorkerId id) const { return std::binary_search(begin(), end(), id); }
 
-  // The nemesis has the lowest id, so both of these subsets are contiguous.
+  // Returns a view of these workers without the nemesis, which has the lowest id.
   Workers clients() const {
     const std::size_t others = has_nemesis() ? 1 : 0;
     return Workers(first_ + others, count_ - others);
   }
+  // Returns a view of just the nemesis, which is empty if it is not in this set.
   Workers nemesis() const { return Workers(first_, has_nemesis() ? 1 : 0); }
   // Returns the subset that has just `id`, which is empty if `id` is not in this set.
   Workers only(WorkerId id) const {
@@ -144,14 +146,17 @@ class GeneratorPtr {
   }
   ~GeneratorPtr() = default;
 
+  // Proposes the next operation without committing to it. Returns Exhausted if this is null.
   Offer offer(const GeneratorContext& context) {
     if (generator_ == nullptr) return Exhausted{};
     return generator_->offer(context);
   }
+  // Commits to the operation that was offered last. This must not be null.
   void take() { generator_->take(); }
   void update(const GeneratorContext& context, const GeneratorEvent& event) {
     if (generator_ != nullptr) generator_->update(context, event);
   }
+  // Returns a time before which the generator need not be polled, or Time::min() if there is none.
   Time quiet_until() const {
     return generator_ == nullptr ? Time::min() : generator_->quiet_until();
   }

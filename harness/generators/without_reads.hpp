@@ -12,6 +12,7 @@ class WithoutReads final : public Generator {
  public:
   explicit WithoutReads(GeneratorPtr load) : load_(std::move(load)) {}
 
+  // Returns the wrapped generator's first offer that is not a read, or Exhausted after 1,000 reads.
   Offer offer(const GeneratorContext& context) override {
     constexpr int max_draws = 1'000;
     for (int draw = 0; draw < max_draws; ++draw) {
@@ -21,6 +22,7 @@ class WithoutReads final : public Generator {
     }
     return Exhausted{};
   }
+  // Commits the wrapped generator to the operation that it offered last.
   void take() override { load_.take(); }
   void update(const GeneratorContext& context, const GeneratorEvent& event) override {
     load_.update(context, event);

@@ -14,6 +14,7 @@ namespace faultrig {
 class Wrapper : public Generator {
  public:
   explicit Wrapper(GeneratorPtr inner) : inner_(std::move(inner)) {}
+  // Commits the wrapped generator to the operation that it offered last.
   void take() override { inner_.take(); }
   void update(const GeneratorContext& context, const GeneratorEvent& event) override {
     inner_.update(context, event);

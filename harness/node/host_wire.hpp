@@ -20,6 +20,7 @@ struct MessageCounts {
   std::uint64_t nodes = 0;     // from node to node, also to itself
   std::uint64_t services = 0;  // to lin-kv and the like, and their answers
   std::uint64_t clients = 0;   // from and to clients
+  // Returns the number of messages among nodes and services, which excludes client traffic.
   std::uint64_t servers() const { return nodes + services; }
   MessageCounts& operator+=(const MessageCounts& other) {
     nodes += other.nodes;

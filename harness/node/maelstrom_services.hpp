@@ -35,7 +35,9 @@ class VersionedStore {
   // How many states can be read, the newest included.
   static constexpr std::int64_t kept_states = 32;
 
+  // Returns the number of the latest state.
   std::int64_t newest() const { return newest_; }
+  // Returns the number of the oldest state that can still be read.
   std::int64_t oldest() const { return newest_ < kept_states ? 0 : newest_ - kept_states + 1; }
   // Returns the key's value in the given state, or nullptr if it did not exist then.
   const Value* read(const Value& key, std::int64_t state) const;

@@ -33,6 +33,7 @@ struct Message {
   Value body;  // nil if `native` holds the body
   std::shared_ptr<const NativeBody> native = nullptr;
 
+  // Returns the body as JSON, converted from `native` if that is set.
   Value wire_body() const { return native != nullptr ? native->to_value() : body; }
   std::string type() const { return wire_body().string_or("type", ""); }
   friend bool operator==(const Message&, const Message&) = default;
@@ -60,7 +61,8 @@ std::string_view error_name(std::int64_t code);
 
 // Serializes the message as one line of JSON, without the newline.
 std::string to_line(const Message& message);
-// Throws JsonError for invalid JSON, or if src, dest or body is missing or has the wrong type.
+// Parses one line of JSON as a message. Throws JsonError for invalid JSON, or if src, dest or body
+// is missing or has the wrong type.
 Message message_from_line(std::string_view line);
 
 // Returns a reply with this body. It sets `in_reply_to` if the request has a `msg_id`.

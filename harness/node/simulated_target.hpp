@@ -38,8 +38,9 @@ class ClusterObserver {
   // Called after nodes[stepped] has taken a step, before any of its messages are delivered. The
   // other nodes are unchanged, and those that are down are null.
   virtual void after_step(std::size_t stepped, std::span<const Node* const> nodes) = 0;
-  // Called when a client sends a request, and when a node sends a reply to a client.
+  // Called when a client sends a request.
   virtual void on_request(const Message& request) = 0;
+  // Called when a node sends a reply to a client.
   virtual void on_reply(const Message& reply) = 0;
   // Describes how the running nodes still differ after healing, for targets that guarantee
   // convergence. Returns "" if they agree.

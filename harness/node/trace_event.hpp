@@ -46,6 +46,7 @@ class TraceContinuity {
   Place take(const TraceEvent& event);
   // Returns true if the node has a trace without gaps, so that an absent event did not happen.
   bool is_whole(const NodeName& node) const;
+  // Returns the nodes whose traces have missing lines.
   std::vector<NodeName> with_gaps() const;
   std::uint64_t lines() const { return lines_; }
 

@@ -28,8 +28,9 @@ inline constexpr std::chrono::seconds fast_recovery_time{15};
 // The real time for which clocks stay fast after they were told to slow down.
 inline constexpr std::chrono::milliseconds slow_down_notice{100};
 
-// False for a trial run (`local.confirm = false`), whose findings about time may be wrong: it keeps
-// its speed, and by default waits only `fast_recovery_time` for the system to recover.
+// Returns whether the run waits out the full recovery timeout at normal clock speed. With
+// `local.confirm = false` it keeps its fast clocks and by default waits only `fast_recovery_time`,
+// so its liveness findings may be wrong.
 inline bool confirms_liveness(const RunPlan& plan) {
   return backend_options(plan, plan.backend).boolean("confirm", true);
 }

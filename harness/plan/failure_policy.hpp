@@ -26,6 +26,7 @@ struct CatchUpSource {
   std::string event;                 // a trace event ...
   std::string field = "index";       // ... and its field
 
+  // Returns whether the manifest gives any way to read a replica's position.
   bool is_given() const { return !log.empty() || !command.empty() || !event.empty(); }
 };
 

@@ -31,6 +31,7 @@ class LogExpression {
   std::optional<std::int64_t> number_in(std::string_view line, std::int64_t otherwise) const;
   // Returns the first group if all of it is an integer. Commas may separate its thousands.
   std::optional<std::int64_t> exact_integer_in(std::string_view line) const;
+  // Returns whether the expression has a capture group.
   bool has_group() const;
   // Returns a map of the named groups that matched, with numeric text converted to numbers, or
   // nullopt if the line does not match.
@@ -41,6 +42,7 @@ class LogExpression {
     std::optional<Value> fields;
     bool gave_up = false;
   };
+  // Matches the line, and returns its named groups and whether the search gave up as too expensive.
   Search search(std::string_view line) const;
 
  private:

@@ -72,6 +72,7 @@ struct MemberOrder {
   std::vector<std::string> command;  // with placeholders
   Value request;                     // nil if `command` is used; strings may have placeholders
 
+  // Returns whether the manifest specifies a command or a request for this call.
   bool is_given() const { return !command.empty() || !request.is_nil(); }
 };
 // How to add and remove nodes. Each call is retried until the system accepts it.
@@ -79,6 +80,7 @@ struct Membership {
   MemberOrder add, remove;
   bool keeps_data = false;    // a node rejoins with its old data, rather than as a new, empty node
   bool starts_first = false;  // a joining node may run before `add` has succeeded
+  // Returns whether the manifest says both how to add a node and how to remove one.
   bool is_given() const { return add.is_given() && remove.is_given(); }
 };
 

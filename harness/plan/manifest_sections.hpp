@@ -7,8 +7,9 @@
 
 namespace faultrig {
 
-// These read `node.processes` and `node.files`.
+// Reads [[node.processes]] into the manifest, and makes the first one's command the node's command.
 void read_processes(const TomlTable& node, TargetManifest& manifest);
+// Reads [[node.files]] into the manifest, loading the text of each `from` file from disk.
 void read_files(const TomlTable& node, TargetManifest& manifest);
 // Reads a node's life cycle: `nodes`, `packages`, `keep_data`, and tables such as [programs],
 // [setup], [ready], [bootstrap], [roles], [membership], [logs] and [client].
@@ -34,6 +35,7 @@ struct TomlTable;
 // node is read. Throws UsageError for keys that would set up or start a node.
 void read_pods(const TomlTable& root, TargetManifest& manifest);
 
+// Returns whether the manifest's nodes are Kubernetes pods that are already running.
 bool describes_pods(const TargetManifest& manifest);
 
 }  // namespace faultrig

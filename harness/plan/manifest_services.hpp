@@ -26,6 +26,7 @@ inline constexpr const char* all_clients = "clients";
 
 // Reads the [node] table and the tables beside it, as for a manifest without services.
 using NodeReader = std::function<void(const TomlTable& root, TargetManifest& node)>;
+// Reads [services] and [invariants] into the manifest, and decides which services get clients.
 // Requires that the manifest's options and planted bugs have been read. Throws UsageError.
 void read_services(const TomlTable& root, const NodeReader& read_node, TargetManifest& manifest);
 // Replaces each recipe by the manifest that `find` returns, and completes what depends on it: the
@@ -38,7 +39,8 @@ const Service* find_service(const TargetManifest& manifest, const std::string& n
 // Like `find_service`, but throws UsageError at `place` if there is no such service.
 const Service& named_service(const TargetManifest& manifest, const std::string& name,
                              const SourcePlace& place);
-// "db" for a single replica, otherwise "api-1", "api-2" and so on.
+// Returns the node names of the service's replicas: "db" for a single one, otherwise "api-1",
+// "api-2" and so on.
 std::vector<std::string> replica_names(const Service& service);
 // Those among `nodes` whose names make them replicas of the service.
 std::vector<std::string> replicas_among(const std::vector<std::string>& nodes,

@@ -19,6 +19,7 @@ struct SourcePlace {
   int line = 0;  // from 1; 0 when there is none
   int column = 0;
 
+  // Returns a UsageError at this location, without throwing it.
   UsageError error(std::string message, std::string hint = "") const;
 
   // Calls `read` and returns its result. If it throws a UsageError without a location, adds this
@@ -78,6 +79,7 @@ class Options {
   const Entry* find(std::string_view name) const;
   // Returns the option's dotted name as messages show it, such as "run.nodes".
   std::string path_of(std::string_view name) const;
+  // Returns the error for an option whose value has the wrong type, with any secrets masked.
   UsageError wrong_kind(std::string_view name, std::string_view expected, const Value& value) const;
   std::string file_;
   std::string table_;

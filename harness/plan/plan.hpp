@@ -66,7 +66,9 @@ struct RunPlan : PlanValues {
     expected_finding.clear();
     expected_attempts = 1;
   }
+  // Returns whether the user or a search has set this value explicitly.
   bool is_given(PlanMember member) const { return std::ranges::count(given, member) > 0; }
+  // Returns whether the target is the path of a user's manifest.
   bool has_own_manifest() const { return names_manifest(target); }
 };
 

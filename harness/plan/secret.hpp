@@ -36,7 +36,8 @@ class Secret {
   Secret() = default;
   explicit Secret(std::string text) : text_(std::move(text)) {}
 
-  // The result may only go to the system under test, or to a process that runs it.
+  // Returns the secret as plain text. The result may only go to the system under test, or to a
+  // process that runs it.
   const std::string& reveal() const { return text_; }
 
   friend bool operator==(const Secret&, const Secret&) = default;
@@ -51,12 +52,15 @@ using SecretReplacer = std::function<std::string(const Secret&)>;
 // Returns the value with `replace` applied to its secrets. `key` is the value's name, with or
 // without its table. A secret number is replaced by a string.
 Value replace_secrets(std::string_view key, const Value& value, const SecretReplacer& replace);
+// Returns the text with `replace` applied to the secrets in it, such as the password of a URL or
+// the value after `password=`.
 std::string replace_secrets(std::string_view text, const SecretReplacer& replace);
 
 // The value with `change` applied to each string in it, at any depth.
 Value with_strings_changed(const Value& value,
                            const std::function<std::string(const std::string&)>& change);
 
+// Returns the passwords and tokens in the value of the option `key`, at any depth.
 std::vector<Secret> secrets_in(std::string_view key, const Value& value);
 // A SecretReplacer that masks the secret with asterisks, for messages.
 std::string secret_stars(const Secret& secret);
@@ -74,11 +78,13 @@ std::string secret_variable_name(const std::string& name);
 
 // Returns "{secret:SOURCE}", where `source` is the name of a variable or the path of a file.
 std::string secret_reference(const std::string& source);
-// What a plan stores for one of the option's choices: the choice itself, unless it has a secret.
+// Returns the value to store in a plan for this choice of a varied option: the choice itself, or a
+// reference such as "{vary:2}" if it contains a secret.
 Value stored_choice(const VariedOption& option, const Value& choice);
 
-// These replace references by their secrets. They throw UsageError if a secret is not available.
+// Replaces references in the text by their secrets. Throws UsageError if one is not available.
 std::string with_secrets_revealed(std::string_view text);
+// Replaces references in the values by their secrets. Throws UsageError if one is not available.
 Options with_secrets_revealed(Options options);
 // Returns the manifest's options, overridden by the plan's, with secrets revealed. Also throws
 // UsageError for an unknown option.

@@ -34,7 +34,8 @@ struct TomlTable {
 // Whether a TOML date such as 2027-03-01 is an error, or is read as a string.
 enum class Days { refused, as_text };
 
-// Throws UsageError with file, line and column; never anything else.
+// Parses TOML text into its root table. Throws UsageError with file, line and column; never
+// anything else.
 TomlTable read_toml(std::string_view text, const std::string& file, Days days = Days::refused);
 
 // These format a key and a value as TOML. A nil value throws UsageError, because TOML has no null.

@@ -43,12 +43,16 @@ class CheckedInjector final : public FaultInjector {
   explicit CheckedInjector(FaultInjector& injector) : injector_(injector) {}
   Completion apply(const Invocation& operation, Time now) override;
   void heal(Time now) override;
+  // Heals only the `core` nodes and their links to each other and to clients.
   void heal_within(const std::vector<std::string>& core, Time now) override {
     injector_.heal_within(core, now);
   }
+  // Lets the wrapped injector advance slow work, such as a node joining the cluster.
   void tend(Time now) override { injector_.tend(now); }
   std::vector<CrashSite> crash_sites() const override { return injector_.crash_sites(); }
+  // Describes what healing has not undone yet, or returns "" if it is complete.
   std::string unsettled() const override { return injector_.unsettled(); }
+  // Returns the nodes that are currently not members of the cluster.
   std::set<std::string> outside() const override { return injector_.outside(); }
   const std::vector<FaultRecord>& records() const override { return injector_.records(); }
 

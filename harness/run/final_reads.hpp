@@ -18,8 +18,11 @@ namespace faultrig {
 // Cost: each node's last response to each read is kept and compared with the next one.
 class LastWord {
  public:
+  // Tracks when the nodes' responses last changed. At the invocation of the first final read it
+  // fills in `record`, and ignores all later events.
   void see(const Event& event);
-  // Returns nothing until a final read has been seen.
+  // Returns when the final reads began and how long responses had been stable by then, or nothing
+  // before the first final read.
   const std::optional<FinalReadsRecord>& record() const { return record_; }
 
  private:

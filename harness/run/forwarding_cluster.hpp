@@ -16,6 +16,7 @@ class ForwardingCluster : public Cluster {
   const std::vector<std::string>& client_machines() const override {
     return inner_.client_machines();
   }
+  // Returns why the wrapped cluster lacks the capability, or "" if it is supported.
   std::string cannot(Capability capability) const override { return inner_.cannot(capability); }
   ClusterControls controls() override { return inner_.controls(); }
 
@@ -25,16 +26,19 @@ class ForwardingCluster : public Cluster {
   int pause(const NodeName& node) override { return inner_.pause(node); }
   int resume(const NodeName& node) override { return inner_.resume(node); }
   NodeStatus status(const NodeName& node) override { return inner_.status(node); }
+  // Kills the node at the end of the run, unless it was already running before the run.
   void release(const NodeName& node) override { inner_.release(node); }
   PowerLoss power_off(const NodeName& node) override { return inner_.power_off(node); }
   std::string kill_with_stacks(const NodeName& node) override {
     return inner_.kill_with_stacks(node);
   }
+  // Sends SIGTERM to the node's program and does not wait. Returns false if it was not running.
   bool terminate(const NodeName& node) override { return inner_.terminate(node); }
   void upgrade(const NodeName& node) override { inner_.upgrade(node); }
   std::string version(const NodeName& node) const override { return inner_.version(node); }
 
   Connectivity probe(std::chrono::milliseconds timeout) override { return inner_.probe(timeout); }
+  // Returns the trace events that nodes have written since the last call.
   std::vector<TraceEvent> new_trace() override { return inner_.new_trace(); }
 
  protected:

@@ -36,6 +36,7 @@ class HistoryRecorder {
   void write(const Event& event);
   // Writes a nemesis entry between the clients' events.
   void note(Time time, std::string_view f, const Value& value);
+  // Returns the write error that ended the recording, if there was one.
   const std::optional<EnvironmentError>& failure() const { return failure_; }
 
   // Resets `first_ok`, which will then be the time of the next successful operation.
@@ -43,6 +44,7 @@ class HistoryRecorder {
     expects_ok_ = true;
     first_ok_.reset();
   }
+  // Returns the time of the first successful operation since `expect_ok`, if there was one.
   const std::optional<Time>& first_ok() const { return first_ok_; }
 
   std::int64_t ok() const { return ok_; }
@@ -51,6 +53,7 @@ class HistoryRecorder {
 
  private:
   void append(const std::string& line);  // keeps a write error in `failure_`, without throwing
+  // Counts a completion as ok, fail or info, and sets `first_ok` if a success is awaited.
   void count(const Event& event);
 
   Store store_;

@@ -150,7 +150,8 @@ class Interpreter {
   std::optional<Time> next_to_wake(Time now) const;
   // Returns a wait until `time` or the end of the next backoff, whichever is earlier.
   Command wait_until(std::optional<Time> time, Time now) const;
-  // The result is valid until the next call.
+  // Returns what the generator sees at `now`, such as the free workers. It is valid until the next
+  // call.
   const GeneratorContext& context(Time now);
   // Updates `free_`, so that `context` need not recompute it.
   void note_free(WorkerId id, bool is_free);
@@ -163,6 +164,7 @@ class Interpreter {
   // Returns the leader that the worker is following, or else its own node. A worker that returns to
   // its own node becomes a new process.
   std::string routed_node_of(WorkerId id);
+  // Returns the node to which the worker sends its requests when it is not following a leader.
   const std::string& own_node_of(WorkerId id) const;
   // Records a completion in the availability so far (RunFacts::service), if that is tracked.
   void note_service(const Event& event);

@@ -35,7 +35,8 @@ class LeaderRouting {
 
   // Changes the mode, and returns all clients to their own nodes.
   void set_mode(Routing mode);
-  // Returns the node for the worker's next operation, or "" for its own node.
+  // Returns the leader that gets the worker's next operation, or "" for its own node. Each call
+  // counts toward `operations_between_visits`, after which the worker returns to its own node.
   std::string take_detour(WorkerId worker);
   // Records a completed operation. `hint` is the node that the response named as the leader, or
   // empty.

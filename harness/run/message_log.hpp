@@ -60,12 +60,15 @@ class MessageLog {
     messages_.push_back(std::move(message));
     return dropped_ + messages_.size();
   }
+  // Records the first delivery of a message, unless that is after `until` or it is no longer
+  // logged.
   void arrived(Number number, Time now) {
     LoggedMessage* message = find(number);
     if (message == nullptr || message->arrived || now > until_) return;
     message->arrived = now;
     message->is_lost = false;  // a copy of it came through
   }
+  // Marks a message as lost, unless a copy of it has arrived.
   void lost(Number number) {
     LoggedMessage* message = find(number);
     if (message != nullptr && !message->arrived) message->is_lost = true;
@@ -80,6 +83,7 @@ class MessageLog {
   Time until() const { return until_; }
   // Returns the messages in the order in which they were sent.
   const std::deque<LoggedMessage>& messages() const { return messages_; }
+  // Returns the nodes' trace events and process exits.
   const std::deque<LoggedNodeEvent>& marks() const { return marks_; }
 
   // Returns what a message or a trace event is about, in the terms that the target's violations

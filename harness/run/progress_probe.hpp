@@ -20,12 +20,15 @@ namespace faultrig {
 // Cost: a comparison for each event, and nearly nothing once faults have begun.
 class CalmBefore {
  public:
+  // Counts a completion as served, or as unserved after a refusal or a transport failure. It also
+  // remembers the first read-only request.
   void see(const Event& event, const ClientCodec& codec);
   // Returns whether at least half of the requests were refused or timed out even without faults.
   // Later failures then prove nothing: the network is too slow for the system, or for the clients'
   // timeout.
   bool served_few() const { return unserved_ > 0 && unserved_ >= served_; }
-  // Returns the warning that explains why progress is not checked in that case.
+  // Returns the warning that progress is not checked because too few requests were served even
+  // before the first fault.
   static std::string why_unchecked(std::chrono::milliseconds timeout);
   // Returns a generator that repeats the first read-only request, or null if there was none.
   GeneratorPtr question() const;
@@ -46,6 +49,8 @@ class ProgressProbe {
 
   // Starts an attempt, in which only responses that arrive within `limit` count.
   void begin_attempt(Time now, Duration limit);
+  // Records whether a completion shows that a client was served before the attempt's deadline, or
+  // that a node of the healed majority failed a valid request.
   void see(const Event& event);
   // Whether an operation of this attempt succeeded in time.
   bool has_succeeded() const { return has_succeeded_; }

@@ -29,6 +29,7 @@ class Responsiveness {
   std::vector<NodeName> refusing_since(Time since, const std::vector<NodeName>& all) const;
   // Whether requests have failed from `since` on, and none has succeeded.
   bool has_only_failed_since(Time since) const { return failure_ >= since && success_ < since; }
+  // Returns whether a response of `node` has named another node as the leader from `since` on.
   bool has_named_leader_since(Time since, const NodeName& node) const;
 
  private:

@@ -90,7 +90,10 @@ class SetupCheck {
     std::string logged_error = {};  // the last one before the first fault
   };
 
+  // Records that this kind of request has succeeded, and whether a read has returned written data.
   void note_success(const Event& event, const Event& request);
+  // Records a failed request. Sets the setup error if this kind has never worked, and has been
+  // rejected for long enough since before the first fault.
   void note_failure(const Event& event, const Event& request, bool has_faults);
   // Returns the event's value as `written_` holds it, which is [key, value] in the `cache`
   // workload.
@@ -99,12 +102,18 @@ class SetupCheck {
   // match, and in `bank` the balances must have changed. Otherwise a list needs a written element,
   // and any other value counts.
   bool shows_update(const Event& read);
+  // Returns whether this kind of request has never worked, and has been rejected repeatedly by all
+  // nodes that got requests, or very often by any.
   bool is_always_rejected(const Kind& kind) const;
   // Whether the last rejection points to a mistake in the setup rather than to a slow start.
   bool is_evident(const Kind& kind) const;
+  // Returns whether the workload has reads, and none has returned written data yet.
   bool awaits_read_back() const { return kinds_.contains("read") && !has_read_back_; }
-  // These set the setup error that blames the request or the worker, unless there already is one.
+  // Sets the setup error for a request that always fails, with advice, unless an error is already
+  // set.
   void reject_request(const Rejections& rejections);
+  // Sets the setup error for a background service that exited without ever working, with the end of
+  // its log, unless an error is already set.
   void reject_worker(const Worker& worker);
 
   Cluster& cluster_;

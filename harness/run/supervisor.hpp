@@ -41,22 +41,37 @@ class Supervisor final : public ForwardingCluster,
 
   ClusterControls controls() override;
   void start(const NodeName& node) override;
+  // Records any exit that has already happened, and kills the node without scheduling a restart.
+  // Returns how many processes were killed.
   int kill(const NodeName& node) override;
+  // Stops supervising the node at the end of the run, and has the backend release it, which
+  // normally kills it.
   void release(const NodeName& node) override;
   PowerLoss power_off(const NodeName& node) override;
+  // Applies the disk fault, and remembers it because it may excuse an exit of the node.
   void set_disk(const NodeName& node, const DiskRule& rule) override;
   DiskCounters disk_counters(const NodeName& node) override {
     return inner().disks().disk_counters(node);
   }
   DamagedFiles damage_files(const NodeName& node, const FileDamage& damage) override;
+  // Starts adding or removing the node, and records that change as pending.
   void tell_members(const NodeName& node, MemberChange change) override;
+  // Polls the node's membership change. Once the system has accepted it, records it as complete and
+  // returns the response.
   std::optional<std::string> members_answer(const NodeName& node) override;
+  // Returns whether a node may start before its `add` has succeeded: the manifest allows that, a
+  // short wait has passed, and its data folder is prepared.
   bool may_start_joining(const NodeName& node) override;
   std::string kill_with_stacks(const NodeName& node) override;
+  // Sends SIGTERM to the node, whose exit then does not count as a crash. Returns false if it was
+  // not running.
   bool terminate(const NodeName& node) override;
+  // Asks `node` to remove `other`, which is then allowed to exit, and returns the id of that
+  // action.
   int begin_removal(const NodeName& node, const NodeName& other) override;
 
   RunHooks attach(RunParts& parts) override;
+  // Records which nodes have served a client, and whether their current process has.
   void on_event(const Event& event) override;
   // Starts supervising, once the cluster is ready. Until then an exit is a setup error, which
   // readiness.hpp reports. A restarted process that exits within `startup_time` has failed to
@@ -89,7 +104,8 @@ class Supervisor final : public ForwardingCluster,
   // The membership changes of a live run that have not succeeded yet.
   std::vector<PendingChange> pending_changes() const;
   std::size_t completed_changes() const { return completed_changes_.size(); }
-  // Call this after the nodes have been released.
+  // Reads the rest of the logs, and adds crashes, tracebacks, error lines and SDK assertions to the
+  // record. Call this after the nodes have been released.
   void note_in(RunRecord& record) override;
 
  private:
@@ -143,6 +159,7 @@ class Supervisor final : public ForwardingCluster,
   Node& node_named(const NodeName& name);
   // Scans the node's new log lines and SDK assertions. Returns whether the log changed in size.
   bool read_output(Node& node, std::uint64_t max_bytes);
+  // Scans the node's file of SDK assertions from its beginning, since a new process truncates it.
   void read_assertions_again(Node& node);
   // Scans one log line for crash reports, errors, a full disk and exits that systemd reports.
   void take_line(Node& node, std::string_view line);
@@ -161,9 +178,10 @@ class Supervisor final : public ForwardingCluster,
   void explain_exit(Node& node);
   // Sets `restart_at` with a backoff, unless this kind of exit should leave the node down.
   void schedule_restart(Node& node, ExitCause cause, Duration lifetime);
-  // These only update the bookkeeping when a process is stopped or started. `end_process` first
-  // classifies any exit that has already happened.
+  // Reads the node's log, classifies any exit that has already happened, marks the node as stopped
+  // and cancels its restart. It does not signal the process.
   void end_process(Node& node);
+  // Resets the node's bookkeeping for a process that has just been started.
   void begin_process(Node& node);
 
   const FailurePolicy& policy_;

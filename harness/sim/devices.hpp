@@ -20,10 +20,12 @@ class Clock {
   // `epoch`: what the monotonic clock shows at time zero of the run.
   explicit Clock(NodeTime epoch) : monotonic_(epoch) {}
 
+  // Returns what the node's monotonic clock shows at the true time `now`.
   NodeTime monotonic(Time now) const {
     return monotonic_ + Duration(stretched((now - since_).count(), setting_.drift_ppm));
   }
-  // The true wall clock shows `wall_epoch` at time zero of the run.
+  // Returns what the node's wall clock shows at the true time `now`. The true wall clock shows
+  // `wall_epoch` at time zero of the run.
   NodeTime wall(Time now) const { return wall_epoch + now + offset(now); }
   Clocks read(Time now) const { return {monotonic(now), wall(now)}; }
   // How far the wall clock is from the true time.

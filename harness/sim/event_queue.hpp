@@ -36,6 +36,8 @@ static_assert(sizeof(Scheduled) == 32);
 
 class EventQueue {
  public:
+  // Schedules an event at `at`, after any others at that time. `who` is the node or client, `life`
+  // the node's incarnation, and `which` the packet, timer, write or request.
   void add(Time at, Happening what, std::uint32_t who, std::uint32_t life, std::uint64_t which) {
     const Scheduled event{at, next_++ & last_order, what, who, life, which};
     if (what == Happening::deadline && (deadlines_.empty() || deadlines_.back().at <= at)) {
@@ -71,8 +73,9 @@ class EventQueue {
     return taken;
   }
   bool empty() const { return soonest() == nullptr; }
-  // These require that it is not empty.
+  // Returns the earliest event. The queue must not be empty.
   const Scheduled& front() const { return *soonest(); }
+  // Removes and returns the earliest event. The queue must not be empty.
   Scheduled take() { return take(soonest()); }
 
  private:

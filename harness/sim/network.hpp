@@ -43,6 +43,8 @@ class Network {
     bool rejected = false;  // the sender gets an error
     bool jammed = false;    // the network keeps the slot until the jam ends
   };
+  // Applies the link's rule to a packet and counts it. Returns whether and when it arrives; the
+  // caller schedules the delivery.
   Transit send(Endpoint from, Endpoint to, PacketSlot slot, Time now);
   // Called when a packet arrives. Returns false if its link has been cut in the meantime. `is_copy`
   // marks the second copy of a duplicated packet, which is not counted.
@@ -54,6 +56,8 @@ class Network {
     Time at{};
     std::span<const PacketSlot> slots;
   };
+  // Replaces the link's rule, and returns the packets that a jam was holding, for the caller to
+  // deliver.
   Released set_rule(Endpoint from, Endpoint to, const LinkRule& rule, Time now);
   const LinkRule& rule(Endpoint from, Endpoint to) const { return troubles_[place(from, to)].rule; }
   LinkCounters counters(Endpoint from, Endpoint to) const;
@@ -74,6 +78,7 @@ class Network {
     Time busy_until{};      // when the rate limit allows the next packet
     std::vector<PacketSlot> jam;
   };
+  // Returns the index of the directed link in `links_` and `troubles_`.
   std::size_t place(Endpoint from, Endpoint to) const { return from * endpoints_ + to; }
   // Returns the time at which a packet would arrive on a healthy link.
   Time arrival(Endpoint from, Endpoint to, std::uint64_t draw, Time now) const;

@@ -19,7 +19,9 @@ class NodeContract {
  private:
   // The fast path: returns true if the effect is valid, and records the id of a valid write.
   bool is_usual(const Effect& effect);
+  // Describes how an invalid message breaks the node contract.
   std::string breach(const SendEffect& send) const;
+  // Describes how an invalid disk write breaks the node contract.
   std::string breach(const DiskWrite& write) const;
 
   NodeName self_;

@@ -88,15 +88,20 @@ struct OrderSettings {
   std::vector<OrderStep> steps;
 };
 
-// Returns nullopt if the plan sets no explicit order. Throws UsageError with the location.
+// Parses the fixed interleaving in the plan's [sim]. Returns nullopt if the plan sets no explicit
+// order. Throws UsageError with the location.
 std::optional<OrderSettings> read_order(const RunPlan& plan);
+// Stores the steps as the plan's `sim.order`, so that it replays them. The plan must have a [sim].
 void write_order(std::span<const OrderStep> steps, RunPlan& plan);
 
 // Replays a fixed list of steps.
 class ListedOrder final : public Chooser {
  public:
   explicit ListedOrder(std::vector<OrderStep> steps) : steps_(std::move(steps)) {}
+  // Returns the next listed step that is on offer, skipping impossible ones. After the end of the
+  // list it returns the first offered step.
   std::optional<OrderStep> choose(std::span<const OfferedStep> offered) override;
+  // Ignores the step's outcome, since the order is fixed.
   void note(const StepOutcome&) override {}
 
  private:

@@ -28,6 +28,7 @@ class RunawayDetector {
 
   // Once a runaway is detected, this many events are sampled with `note`, to show what they are.
   static constexpr std::uint64_t sample_size = 1'000;
+  // Adds an event, given by its description, to the sample that the error message summarizes.
   void note(const std::string& event) {
     ++kinds_[event];
     ++noted_;

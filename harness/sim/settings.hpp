@@ -40,7 +40,8 @@ struct SeededSettings {
   SimulationSettings with(std::uint64_t seed) const;
 };
 
-// `options` are the target's, with defaults filled in. Throws UsageError as `read_world` does.
+// Parses the plan's simulation settings, for use with any seed. `options` are the target's, with
+// defaults filled in. Throws UsageError as `read_world` does.
 SeededSettings read_settings(const RunPlan& plan, const std::map<std::string, Value>& options);
 // The settings for the plan's own seed, which must be fixed.
 SimulationSettings settings_of(const RunPlan& plan, const std::map<std::string, Value>& options);

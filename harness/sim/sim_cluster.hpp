@@ -31,6 +31,7 @@ class SimCluster final : public Cluster,
   std::string backend() const override { return "sim"; }
   const std::vector<NodeName>& nodes() const override { return simulation_.names(); }
   const std::vector<std::string>& client_machines() const override { return machines_; }
+  // Returns why the simulator lacks the capability, or "" if it is supported.
   std::string cannot(Capability capability) const override { return sim_cannot(capability); }
   ClusterControls controls() override {
     return {.links = this, .diagnostics = this, .clocks = this, .disks = this, .members = this};
@@ -48,7 +49,11 @@ class SimCluster final : public Cluster,
   DiskCounters disk_counters(const NodeName& node) override;
   DamagedFiles damage_files(const NodeName& node, const FileDamage& damage) override;
 
+  // Prepares the request that adds or removes the node, which `members_answer` then sends. A
+  // joining node's disk is wiped, unless the manifest keeps its data.
   void tell_members(const NodeName& node, MemberChange change) override;
+  // Sends or retries the node's membership request, and returns the reply once a node has accepted
+  // it. Throws std::logic_error if no change is pending.
   std::optional<std::string> members_answer(const NodeName& node) override;
 
   void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override;
@@ -57,8 +62,12 @@ class SimCluster final : public Cluster,
   void heal_links() override;
   // Computes what a probe would find, without letting time pass.
   Connectivity probe(std::chrono::milliseconds timeout) override;
+  // Describes how the states of the running nodes differ, or returns "" if they agree.
   std::optional<std::string> disagreement() const override { return simulation_.disagreement(); }
+  // Returns a node that lags behind another, or "" if that is unknown.
   NodeName behind() const override { return simulation_.lagging_node(); }
+  // Returns the trace events since the last call, and appends them to the nodes' trace files if
+  // there is a run folder.
   std::vector<TraceEvent> new_trace() override;
 
  private:

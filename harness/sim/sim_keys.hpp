@@ -5,6 +5,7 @@
 
 namespace faultrig::declared {
 
+// Returns the schema of a plan's [sim] table.
 const Key& sim_backend();
 
 }  // namespace faultrig::declared

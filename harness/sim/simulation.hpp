@@ -125,6 +125,7 @@ class Simulation {
 
   // --- links, by endpoint: nodes first, then client hosts ---
   const Network& network() const { return network_; }
+  // Sets the faults of one directed link, and schedules the packets that the end of a jam releases.
   void set_rule(Endpoint from, Endpoint to, const LinkRule& rule);
 
   // --- clients ---
@@ -140,9 +141,10 @@ class Simulation {
   // Returns the reply or failure of that request, or nullopt while it is in flight.
   std::optional<ClientResult> take_administrators_result(std::size_t administrator);
   bool has_results() const { return !results_.empty(); }
+  // Removes and returns the results of the client requests that have ended since the last call.
   std::vector<ClientResult> take_results() { return std::exchange(results_, {}); }
 
-  // --- observations ---
+  // Removes and returns the trace events that were recorded since the last call.
   std::vector<TraceEvent> take_trace() { return std::exchange(trace_, {}); }
   const std::vector<SeenViolation>& violations() const { return violations_; }
   // Describes how the running nodes differ. Returns "" if they agree, or if the target does not
@@ -235,7 +237,10 @@ class Simulation {
   void carry_on(Time limit);
   // Reseeds the network for each Branch whose time has come.
   void take_branches();
+  // Handles one due event: a packet's arrival, a timer, a completed sync or a client's timeout.
   void dispatch(const Scheduled& event);
+  // Fires a node's timer, unless the event is stale. It is deferred if the node is paused or its
+  // clock has not reached the due time.
   void on_timer(const Scheduled& event);
   // Runs the node on one input, checks the contract and the invariants, and performs its effects.
   // The node dies if it throws or breaks the contract.
@@ -266,6 +271,7 @@ class Simulation {
   bool gets_on(const Scheduled& next);
   // Fills the runaway sample from the packets in flight, if there are enough of them.
   void note_packets();
+  // Describes the event for the report of a runaway simulation, as in "timer 2 of n1".
   std::string name_of(const Scheduled& event) const;
   std::string name_of(const Packet& packet) const;  // "`append` from n1 to n2"
   // Frees all events, packets and nodes, and sets `given_up`.
@@ -278,27 +284,41 @@ class Simulation {
   void send(PacketSlot slot);  // adds the packet to the message log, and transmits it
   // Passes the packet to the network, and schedules its arrival unless it is dropped or jammed.
   void transmit(PacketSlot slot);
+  // Sends a message between nodes without converting it to JSON. One that a node sends to itself
+  // bypasses the network.
   void transmit_native(std::size_t from, std::size_t to, std::shared_ptr<const NativeBody> body);
   void send_to_peer(std::size_t node, PeerSendEffect& send);
+  // Adds a peer message, request or reply to the message log, if there is one.
   void note_sent(Packet& packet);
   void note_lost(const Packet& packet);
+  // Delivers an arriving packet to its node, service or client. It is dropped if its link has been
+  // cut, and a message for a paused node is held.
   void on_packet(const Scheduled& event);
-  // `at_node`, `at_client` and `at_service` handle a packet that has reached its destination.
+  // Handles a packet that has reached a node's host: passes a message to the node, or tells the
+  // client that its connection is accepted, refused or closed.
   void at_node(PacketSlot slot);
   // Passes the packet's message to its node as an input, and frees the slot.
   void hand_over(PacketSlot slot);
+  // Handles a packet at its client, which sends its request once connected, or ends the request.
   void at_client(const PacketHead& packet, Value body);
+  // Has a Maelstrom service such as lin-kv answer the packet, and sends the reply to the node.
   void at_service(PacketSlot slot);
   // Routes a message to the node, service or client that it names, or drops it if there is none.
   void send_from_node(std::size_t node, Message& message);
+  // Sends a packet that closes the connection to every client that is connected to the node.
   void tell_clients_closed(std::size_t node);
   void send_request(Client& client, WorkerId worker);
   // Ends the worker's request, and queues its result.
   void finish(WorkerId worker, std::variant<Value, ClientResult::Failure> outcome);
   // Ends the worker's request with a failure and closes its connection, if a request is in flight.
   void fail(WorkerId worker, TransportFailure failure, const char* detail);
+  // Ends a client's request at its timeout, if it is still in flight. It counts as not sent if the
+  // client never connected.
   void on_deadline(const Scheduled& event);
+  // Returns the worker behind a client's name such as "c7" or an administrator's such as "a1", or
+  // nullopt for any other name.
   std::optional<WorkerId> worker_named(std::string_view client) const;
+  // Returns whether the worker sends membership requests rather than the workload's operations.
   bool is_administrator(WorkerId worker) const {
     return static_cast<std::size_t>(worker) >= settings_.clients;
   }

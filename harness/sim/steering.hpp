@@ -60,6 +60,8 @@ class Steering {
 
   // Returns the steps that are possible now, with the optional ones last.
   std::vector<OfferedStep> offers() const;
+  // Asks the chooser for the next step and executes or begins it. If the chooser picks none,
+  // abandons the run and stops steering.
   void take_step();
   // Finishes an `ask` step, after the driver has polled the generator.
   void after_call();
@@ -74,6 +76,8 @@ class Steering {
   void gather();
   // Processes events until none is due within this step.
   void settle();
+  // Counts the event and lets the simulation handle it, unless the simulation gives up as a
+  // runaway.
   void dispatch(const Scheduled& event);
   // Counts the crash points at this position. If the step selects one, crashes the node and returns
   // true.

@@ -18,6 +18,7 @@ namespace faultrig::sim {
 // certainly did the same things in the same order. It has 64 bits, and is not cryptographic.
 class TraceDigest {
  public:
+  // Mixes the argument into the running hash, as do all overloads.
   void fold(std::uint64_t word) {
     state_ = (state_ ^ word) * 0x9e3779b97f4a7c15ULL;
     state_ ^= state_ >> 29;
@@ -31,8 +32,8 @@ class TraceDigest {
   }
   void fold(const Value& value);
   void fold(const Message& message);
-  // `nodes` is Start::nodes, which resolves the indices in a PeerSendEffect. The fast and the
-  // ordinary form of an effect hash equally.
+  // Mixes a node's effect into the running hash. `nodes` is Start::nodes, which resolves the
+  // indices in a PeerSendEffect. The fast and the ordinary form of an effect hash equally.
   void fold(const Effect& effect, const std::vector<NodeName>& nodes = {});
   std::uint64_t value() const { return state_; }
   // Sixteen hexadecimal digits.

@@ -24,6 +24,7 @@ class DeclaredOptions : public Options {
   // The same for a table that may contain tables, whose names are checked too.
   DeclaredOptions(const TomlTable& toml, const Key& table);
 
+  // Returns the declaration of the named key. Throws std::logic_error if there is none.
   const Key& key(std::string_view name) const { return table_->at(name); }
 
   // The forms with a second argument are for defaults that depend on something else.

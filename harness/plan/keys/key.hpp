@@ -51,11 +51,13 @@ struct Key {
   // Returns an alias of this key under its former name.
   Key old_name(std::string_view old) const;
 
-  // The keys of a table, or of the tables in a list or map. `at` throws std::logic_error for an
-  // undeclared name.
+  // Returns the keys of this table, or of the tables in this list or map.
   const std::vector<Key>& keys() const;
+  // Returns the nested key with this name, or nullptr if it is not declared.
   const Key* find(std::string_view key) const;
+  // Returns the nested key with this name. Throws std::logic_error if it is not declared.
   const Key& at(std::string_view key) const;
+  // Returns the names of the nested keys.
   std::vector<std::string> names() const;
   std::vector<std::string> table_names() const;  // the keys that may be written as [tables]
 
@@ -79,24 +81,32 @@ Key boolean(std::string_view name, bool fallback, std::string_view summary);
 Key integer(std::string_view name, std::optional<std::int64_t> fallback, std::int64_t min,
             std::int64_t max, std::string_view summary);
 Key text(std::string_view name, std::string_view fallback, std::string_view summary);
+// Declares a key that takes one of the strings in `choices`, by default `fallback`.
 Key choice(std::string_view name, std::string_view fallback, std::vector<std::string> choices,
            std::string_view summary);
 Key duration(std::string_view name, std::string_view fallback, std::string_view summary);
 Key list(std::string_view name, std::string_view summary, Key item);
+// Declares a key that takes a list of strings.
 Key texts(std::string_view name, std::string_view summary);
 Key table(std::string_view name, std::string_view summary, Keys keys);
+// Declares an array of tables, [[name]], each of which has these keys.
 Key tables(std::string_view name, std::string_view summary, Keys keys);
+// Declares a table whose keys the user chooses, and whose values have the type of `value`.
 Key map(std::string_view name, std::string_view summary, Key value);
+// Declares a key whose value may have any of these types.
 Key one_of(std::string_view name, std::string_view summary, Keys alternatives);
 
-// Types without a name, for items and alternatives.
+// Returns an unnamed string type, for list items and alternatives.
 Key a_text();
+// Returns an unnamed type for integers from `min` to `max`.
 Key an_integer(std::int64_t min, std::int64_t max);
+// Returns an unnamed type for lists of `item`.
 Key a_list_of(Key item);
 
-// These declare a key whose contents are defined elsewhere: by a higher layer, or once for several
-// formats.
+// Declares a table whose keys are defined elsewhere under the same name: by a higher layer, or once
+// for several formats.
 Key shared_table(std::string_view name, std::string_view summary);
+// Declares a string key whose allowed values are defined elsewhere, under the name `definition`.
 Key shared_text(std::string_view name, std::string_view definition, std::string_view summary);
 
 // Declares a key that takes a string or a list of strings.

@@ -7,6 +7,7 @@
 
 namespace faultrig::declared {
 
+// Returns the schema of a plan file.
 const Key& plan();
 // Returns the declaration for a row of `plan_fields`.
 Key key_of_field(const PlanField& field);
