@@ -92,8 +92,8 @@ RunPlan derived_plan(RunPlan plan, const std::string& label);
 // leader keeps only its kind and timing. `end` is the end of the main phase.
 Options repeatable_step(const FaultRecord& fault, Time end);
 
-// Returns whether a check of the plan may have a deadline. Deadlines apply only under the plan's
-// own load, network and clock speed.
+// Returns whether any check of the plan may depend on a time limit, such as convergence or a timed
+// rule. Such limits hold only under the plan's own load, network and clock speed.
 bool may_have_deadlines(const RunPlan& plan, const TargetManifest& manifest);
 
 // Returns the prefix of `run` that another run can share. It ends early enough to leave out a fault

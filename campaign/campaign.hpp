@@ -134,6 +134,7 @@ class Strategy {
  public:
   virtual ~Strategy() = default;
 
+  // Returns when the campaign stops, and how its results are interpreted.
   virtual CampaignRules rules() const = 0;
   // Returns the next runs, which may execute in parallel, or none if the campaign is over. All
   // earlier runs have been counted by then.
@@ -147,7 +148,8 @@ class Strategy {
   virtual RunRole inspect(std::size_t /*index*/, Trial&) { return RunRole::sample; }
   // Called after `inspect` for each control run that the run needed.
   virtual void inspect_control(const Trial&) {}
-  // Called once the run has been counted, never concurrently. Returns false to end the campaign.
+  // Receives the result of run `index` of the batch once it has been counted, never concurrently.
+  // Returns false to end the campaign.
   virtual bool learn(std::size_t /*index*/, const RunResult&) { return true; }
   // Returns why the campaign cannot be valid even if all its runs are, or nothing.
   virtual std::optional<CampaignDoubt> doubt() const { return std::nullopt; }
@@ -175,6 +177,7 @@ struct NondeterministicNode {
 
   std::string message() const { return name + ": " + difference; }
 };
+// Returns the first node that responded differently to the same input in this run, if any.
 std::optional<NondeterministicNode> find_nondeterministic_node(const RunRecord& record);
 
 }  // namespace faultrig

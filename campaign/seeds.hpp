@@ -47,6 +47,7 @@ class SeedStrategy : public Strategy {
 class FaultVariation {
  public:
   virtual ~FaultVariation() = default;
+  // Returns the user's plan with this seed and a new random choice of faults.
   virtual RunPlan with_other_faults(std::uint64_t seed) = 0;
 };
 

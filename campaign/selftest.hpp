@@ -59,6 +59,8 @@ struct SelftestResult {
   std::vector<SignatureRecord> signatures;  // what was seen of each bug, for hints
 };
 
+// Simulates each case with its planted bug and without it, and returns how often the bug was
+// detected and any false alarms.
 SelftestResult selftest(const std::vector<SelftestCase>& cases, const TargetManifest& manifest,
                         const SelftestOptions& options);
 

@@ -58,6 +58,7 @@ struct ItemRunners {
   std::vector<std::shared_ptr<Runner>> runners;
   std::size_t variants = 0;  // how many of the last runners are variants
 
+  // Returns the runner for the plan that this seed selects.
   Runner& for_seed(std::uint64_t seed) const {
     return *runners[plan_index_for_seed(seed, runners.size(), variants)];
   }

@@ -19,7 +19,7 @@ namespace faultrig {
 inline constexpr int needs_newer_go = 3;  // the last line of the output names the version
 inline constexpr int cannot_be_simulated = 4;
 
-// Whether the program is first built for the simulator.
+// Returns whether grading first tries to build this Go program with the simulated runtime.
 bool simulates_goroutines(const LabProgram& program, const Lab& lab);
 
 // Returns the `go` in the user's PATH or the usual folders, or an empty path if there is none.
@@ -31,8 +31,9 @@ struct GoBuild {
   std::vector<std::string> command;  // to be run in the work's folder
 };
 
-// Copies the toolbox into `work`, and writes logs into `scratch`. Requires that find_go finds one.
-// Throws EnvironmentError.
+// Copies the Go build tools and the simulated runtime into `work`, and returns the command that
+// builds the program. Logs go to `scratch`. Requires that `find_go` succeeds. Throws
+// EnvironmentError.
 GoBuild prepare_go_build(const LabProgram& program, const std::filesystem::path& work,
                          const std::filesystem::path& scratch);
 

@@ -58,9 +58,9 @@ ClassGrades grade_class(const Lab& lab, const std::vector<StudentSubmission>& wo
 
 // Why grading ended early: the worker died, or time ran out for a program or for students' tests.
 enum class GradingAbortCause { worker_ended, late, late_tests };
-// Completes a grade whose remaining items will not be run. They stay ungraded, with two exceptions
-// in which they are lost: time ran out for a program that is already known to be too slow, or for
-// students' tests, whose target is fast.
+// Marks the grade complete, and its pending items ungraded, with `why` as a note for the staff. The
+// items fail instead if time ran out for students' tests, or for a program that was already found
+// to be too slow or to fork endlessly.
 void abandon_remaining_items(Grade& grade, const std::string& why, GradingAbortCause how);
 
 // Fills in `mistake`, a plain explanation, for each lost item whose finding has a known cause. The

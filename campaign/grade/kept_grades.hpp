@@ -16,7 +16,7 @@
 
 namespace faultrig {
 
-// FNV-1a, 64 bits (Fowler, Noll, Vo); `start` is the digest of what came before.
+// Returns the 64-bit FNV-1a hash of `text`. Pass an earlier result as `start` to continue it.
 std::uint64_t digest_of(std::string_view text, std::uint64_t start = 0xcbf29ce484222325);
 
 // Returns a digest of a submission's file names and contents, leaving out earlier results.

@@ -24,6 +24,8 @@ struct UngradableProgram {
   std::string file;
   std::string program;
 };
+// Returns the lab's forms of submission that Gradescope cannot grade, because no package is known
+// for their compiler or interpreter. Returns none if the lab lists its own packages.
 std::vector<UngradableProgram> ungradable_programs(const Lab& lab);
 
 }  // namespace faultrig

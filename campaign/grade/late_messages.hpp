@@ -13,8 +13,8 @@ namespace faultrig {
 // order of arrival. Students seldom expect such messages, and the damage often shows only seconds
 // later, so the explanation of a failure names them.
 std::vector<std::string> late_messages(const MessageLog& log);
-// Does the same for the messages before a run's anomaly. Returns none unless the run was simulated.
-// Cost: the run is simulated once more, and its messages are sorted.
+// Describes the most delayed, reordered messages before the run's anomaly, one sentence each. It
+// simulates the run again to get them, and returns none for a run that was not simulated.
 std::vector<std::string> late_messages(const Runner& runner, const JudgedRun& run);
 
 }  // namespace faultrig

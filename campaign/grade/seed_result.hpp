@@ -23,6 +23,7 @@ struct UnexpectedExits {
   std::string kind;  // its category: "panic", "deadlock", "busy loop", "out of memory" ... or empty
 };
 
+// Summarizes the nodes that failed to start, or exited although no fault killed them.
 UnexpectedExits unexpected_exits_of(const RunRecord& record);
 
 // Extracts from a program's output the error that the host could not set up the sandbox. Returns an

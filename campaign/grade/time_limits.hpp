@@ -45,9 +45,11 @@ std::function<std::string()> limit_on_run(const TimeLimits& limits);
 // target and its wrapper live as long as the process.
 const SimulatedTarget* guarded_target(const SimulatedTarget* target);
 
-// Returns how many messages such nodes have exchanged in all runs of the calling thread.
+// Returns how many messages the nodes of a `guarded_target` have exchanged in all runs of the
+// calling thread.
 std::uint64_t messages_in_this_thread();
-// Returns the peak size in bytes of one such node's files in this thread, and resets it.
+// Returns the peak size in bytes of the files of any one `guarded_target` node in the calling
+// thread, and resets that peak.
 std::uint64_t take_peak_disk_usage();
 
 // Starts counting the traffic of a run in the calling thread. Poll the result during the run: it

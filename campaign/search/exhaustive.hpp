@@ -35,11 +35,19 @@ class ExhaustiveStrategy final : public Strategy {
       : plan_(runner.experiment().plan), bounds_(bounds), max_runs_(max_runs) {}
 
   CampaignRules rules() const override { return {max_runs_, true, false}; }
+  // Returns one run for the next interleaving, or none if the search is over. It resets `tally`
+  // whenever it allows one more crash, and finally counts valid runs as unknown if no update ever
+  // succeeded.
   std::vector<RunRequest> next_batch(Tally& tally) override;
+  // Counts the interleaving, and writes its steps into the trial's plan if it is invalid. Returns
+  // `abandoned` if it was redundant, nondeterministic, or too long without showing an anomaly.
   RunRole inspect(std::size_t index, Trial& trial) override;
+  // Returns false, which ends the search, once the system has behaved nondeterministically.
   bool learn(std::size_t, const RunResult&) override { return difference_.empty(); }
+  // Reports the search as incomplete if some interleavings were not explored.
   std::optional<CampaignDoubt> doubt() const override;
 
+  // Returns the search's progress for each limit on crashes that it has begun, from 0 upward.
   const std::vector<OrdersCovered>& covered() const { return covered_; }
   std::uint64_t runs() const { return runs_; }  // including redundant interleavings
   // Describes how two runs that should have been equal differed, which ends the search; else empty.

@@ -44,11 +44,21 @@ class LiveSearch final : public Strategy {
 
   CampaignRules rules() const override { return {seeds_.count(), stops_at_failure_, false}; }
   std::vector<RunRequest> next_batch(Tally& tally) override;
+  // Fills in the request just before it runs, with a newly varied plan or an attempt to reproduce a
+  // finding. Preliminary tests keep their plans.
   void prepare(RunRequest& request) override;
+  // Marks the run's findings as known while its control runs are under way, so that other runs with
+  // the same symptom can stop early.
   void preview(const Trial& trial) override;
+  // Records the run's findings and coverage, adapts the clock speed and faults of later runs, and
+  // returns how the run counts toward the verdict.
   RunRole inspect(std::size_t index, Trial& trial) override;
+  // Records the time that a control run took, and any finding that only it has shown.
   void inspect_control(const Trial& trial) override;
+  // Returns false, which ends the search, if the first run without faults showed a broken setup.
   bool learn(std::size_t index, const RunResult& result) override;
+  // Returns why the search cannot count as valid, such as an unresolved possible bug or the lack of
+  // any valid varied run, or else nothing.
   std::optional<CampaignDoubt> doubt() const override;
 
   // After `deadline`, new runs explore only if no finding needs shrinking. Running ones continue.
@@ -58,8 +68,10 @@ class LiveSearch final : public Strategy {
 
   // Returns the first, fault-free run if it could not get a request through, which ends the search.
   const std::optional<Trial>& failed_smoke_test() const { return failed_smoke_test_; }
-  // These two may be called from any thread.
+  // Returns whether the search has recorded a finding. It may be called from any thread.
   bool has_findings() const;
+  // Returns whether some finding still lacks a small plan that is confirmed to reproduce it. It may
+  // be called from any thread.
   bool needs_shrinking() const;
 
   // Only tries to reproduce the findings, until that is done or cancelled. These runs may add
@@ -105,6 +117,7 @@ class LiveSearch final : public Strategy {
   // Returns why the runs that may outlast the budget must stop, if they must.
   Stop reason_to_end_overtime() const;
   LiveSearchReport report() const;
+  // Lists in `report` the kinds of fault and the workloads that the search did not test, by reason.
   void add_not_exercised(LiveSearchReport& report) const;
 
   Runner& runner_;

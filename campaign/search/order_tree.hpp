@@ -35,7 +35,11 @@ class OrderTree final : public sim::Chooser {
 
   explicit OrderTree(OrderBounds bounds) : bounds_(bounds) {}
 
+  // Returns the next step: it replays the prefix shared with the previous run, and then picks
+  // untried steps. Returns nullopt to abandon the run; `drop` then says why.
   std::optional<sim::OrderStep> choose(std::span<const sim::OfferedStep> offered) override;
+  // Records the outcome of the step just taken, and schedules other orders for the steps that race
+  // with it. Abandons the run if a replayed step had a different outcome.
   void note(const sim::StepOutcome& outcome) override;
 
   // Why the current run was abandoned.
@@ -45,7 +49,9 @@ class OrderTree final : public sim::Chooser {
     too_long,  // it has more than `max_steps`
     differs,   // the same steps had a different result than before: see difference()
   };
+  // Returns why the current run was abandoned, or `none` if it was not.
   Drop drop() const { return drop_; }
+  // Describes how two runs of the same steps differed, or returns "" if none did.
   const std::string& difference() const { return difference_; }
   std::vector<sim::OrderStep> steps() const;  // the steps of the current run
 
@@ -77,6 +83,7 @@ class OrderTree final : public sim::Chooser {
   // Schedules a step at level `first` that lets `second` go first, unless one is scheduled or
   // asleep.
   void reverse(std::size_t first, std::size_t second);
+  // Abandons the current run as nondeterministic, with `what` as the explanation.
   void note_nondeterminism(std::string what);
 
   OrderBounds bounds_;

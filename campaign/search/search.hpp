@@ -105,6 +105,7 @@ struct RunVariant {
   std::vector<Options> faults;  // a nemesis script; if empty, faults are drawn from the seed
   double load = 1;              // as in SearchTactic
 
+  // Returns whether the variant changes nothing in the plan but its seed.
   bool is_plain_seed() const {
     return !duration && !latency && !first_fault && faults.empty() && load == 1;
   }
@@ -149,7 +150,11 @@ class SearchStrategy : public Strategy {
 
   CampaignRules rules() const override { return {seeds_.count(), stops_at_failure_}; }
   std::vector<RunRequest> next_batch(Tally& tally) override;
+  // Saves the run's faults, client waits and cost for `learn`. Returns `sample` if it ran the
+  // unchanged plan, and otherwise `variant`.
   RunRole inspect(std::size_t index, Trial& trial) override;
+  // Adds the run's coverage and cost to the totals. Returns false, which ends the search, if a node
+  // behaved nondeterministically.
   bool learn(std::size_t index, const RunResult& result) override;
   // Reports a run that showed the program to be nondeterministic, which ends the search.
   std::optional<CampaignDoubt> doubt() const override {
@@ -160,6 +165,7 @@ class SearchStrategy : public Strategy {
   // Returns the cumulative number of coverage features after each run.
   const std::vector<std::uint64_t>& behaviours() const { return behaviours_; }
   std::uint64_t seen_once() const;  // the number of features that exactly one run has shown
+  // Returns which events have coincided with which faults and client waits in the runs so far.
   const EventCoverage& sightings() const { return sightings_; }
 
  private:
@@ -173,6 +179,8 @@ class SearchStrategy : public Strategy {
     std::optional<NondeterministicNode> nondeterminism;
   };
 
+  // Draws the next run's variant with the tactic `search_tactics[way]`. Only tactic 0, the
+  // unchanged plan, uses up a seed of the range.
   RunVariant next_variant(std::size_t way, const Random& random);
 
   const RunPlan& plan_;

@@ -44,6 +44,8 @@ class Reproduction {
   void add_example(const Trial& trial);
   // Returns the next plan to try. Pass its run to `learn`.
   Attempt next(Random random);
+  // Records whether a run of this candidate's plan showed the finding. The first run that does
+  // becomes the candidate's example, and later ones confirm it.
   void learn(std::size_t candidate, const Trial& trial);
 
   // The confirmed candidate with the fewest faults; if none is confirmed, the smallest example.
@@ -56,6 +58,8 @@ class Reproduction {
   std::size_t best_index() const;
   // Returns the number of faults in the candidate's example, or SIZE_MAX if that run was cancelled.
   std::size_t size_of(std::size_t candidate) const;
+  // Returns an unconfirmed candidate to run again, preferring few faults and few attempts. Returns
+  // nothing if all that rank before the best confirmed one have used up their attempts.
   std::optional<std::size_t> next_to_confirm() const;
   // Counts and returns another attempt with the candidate's plan, with the full wait for liveness.
   Attempt repeat(std::size_t candidate);
@@ -77,7 +81,7 @@ class SearchFindings {
 
   // Records a finished run, and returns the names of the findings that are new.
   std::vector<std::string> add(const Trial& trial);
-  // The same for a control run, which only adds the findings that no other run has shown.
+  // Records those findings of a control run that no other run has shown, and returns their names.
   std::vector<std::string> add_control(const Trial& trial);
   // Returns whether the run with this seed came from `next_attempt`.
   bool is_attempt(std::uint64_t seed) const { return attempts_.contains(seed); }

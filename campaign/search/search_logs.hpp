@@ -19,8 +19,11 @@ namespace faultrig {
 // Counts the distinct tracebacks in the logs of a search's runs.
 class TracebackTally {
  public:
+  // Counts the tracebacks that the run's nodes logged, and may keep the run as an example of new
+  // ones.
   void add(const Trial& trial);
-  // Returns them, the most suspicious first, with folders relative to `search_folder`.
+  // Returns the distinct tracebacks, the most suspicious first, with their example folders relative
+  // to `search_folder`.
   std::vector<SearchTraceback> ranked(const std::filesystem::path& search_folder) const;
   // Stores the folders of the example runs.
   void keep_examples(Runner& runner) const;
@@ -37,8 +40,13 @@ class TracebackTally {
 // Does the same for the error lines that no fault-free run has logged.
 class ErrorLineTally {
  public:
+  // Counts the error lines that the run's nodes logged. If the run had no faults, its lines are
+  // instead treated as routine and dropped from the tally for good.
   void add(const Trial& trial);
+  // Returns the distinct error lines, likely bugs and rare lines first, with their example folders
+  // relative to `search_folder`.
   std::vector<SearchNote> ranked(const std::filesystem::path& search_folder) const;
+  // Stores the folders of the example runs.
   void keep_examples(Runner& runner) const;
 
  private:

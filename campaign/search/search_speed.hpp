@@ -28,6 +28,9 @@ class SearchSpeed {
 
   // Returns the settings to try next, or nothing once the speed is chosen.
   std::optional<Probe> next_probe() const;
+  // Evaluates the run made with the settings of `next_probe`. If it did as well as the run at
+  // normal speed, the settings are chosen; otherwise the search goes on without stalls or at a
+  // lower speed.
   void learn_from_probe(const Trial& probe);
   // Halves the speed, unless it is fixed, if most recent runs were short of CPU.
   void learn_from_run(const RunRecord& record);

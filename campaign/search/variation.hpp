@@ -41,13 +41,14 @@ class PlanVariation final : public FaultVariation {
   PlanVariation(RunPlan asked, PlanSource source, Experiment resolved,
                 std::chrono::milliseconds max_duration);
 
-  // False if the user has named the faults.
+  // Returns whether the search chooses the faults, which it does unless the user has named them.
   bool varies_faults() const { return varies_faults_; }
-  // False if no workload that the plans may have checks any response of this target.
+  // Returns whether any workload that the plans may use checks the content of the target's
+  // responses.
   bool checks_responses() const;
-  // The kinds that the plans may have, if faults are varied.
+  // Returns the groups of fault kinds from which varied plans draw their faults.
   const std::vector<FaultGroup>& groups() const { return groups_; }
-  // Why no plan has these kinds, by kind.
+  // Maps each kind of fault that is excluded from all plans to the reason for that.
   const std::map<std::string, std::string>& left_out() const { return left_out_; }
 
   // Whether the target or the backend cannot have a kind that is left out.
@@ -60,43 +61,56 @@ class PlanVariation final : public FaultVariation {
   // plans use the speed given to `set_speed`, unless their workload checks timing.
   std::optional<int> fixed_speed() const;
   void set_speed(int speed) { speed_ = speed; }
-  // How long the cluster takes to get ready, and one node to start again, in real time.
+  // Records how long the cluster takes to get ready and one node to restart, in real time.
   void set_start_times(Duration start, Duration restart) {
     start_time_ = start;
     restart_time_ = restart;
   }
   bool is_slow_to_start() const;  // compared with the budget
-  // Membership changes have worked, so other faults may interrupt them, and they must complete.
+  // Records that a membership change has worked. Later plans let other faults interrupt such
+  // changes, and require them to complete.
   void trust_membership() { trusts_membership_ = true; }
   bool has_group(std::string_view name) const;
 
-  // The following functions return fully resolved plans.
+  // Returns a resolved plan for the first run, which tests that the system serves requests at all.
   RunPlan smoke_test(std::uint64_t seed) const;  // short, without faults, with default options
-  // The smoke test with slow syncs on all nodes, which shows whether the system syncs at all. It
-  // ends with a restart of one node, unless kills are left out or the target is an application.
-  // Nothing if no plan would have a power failure.
+  // Returns a short plan with slow disk syncs on all nodes, which shows whether the system syncs at
+  // all. It ends with a restart of one node, unless kills are excluded or the target is an
+  // application. Returns nothing if no plan would have a power failure.
   std::optional<RunPlan> sync_test(std::uint64_t seed) const;
-  // The smoke test with fast clocks, and with the briefest stalls if `has_stalls`.
+  // Returns the plan of `smoke_test` with clocks `speed` times as fast, and with the briefest
+  // thread stalls if `has_stalls`.
   RunPlan speed_test(std::uint64_t seed, int speed, bool has_stalls) const;
-  // A node leaves and joins again, with no other fault. Nothing if no plan would change members.
+  // Returns a plan in which a node leaves and rejoins, with no other fault. Returns nothing if no
+  // plan would change the membership.
   std::optional<RunPlan> membership_test(std::uint64_t seed) const;
+  // Returns the user's plan, resolved, with this seed and randomly chosen faults and fault timing.
   RunPlan with_other_faults(std::uint64_t seed) override;
+  // Returns the next resolved plan of the search, with random size, load, faults and timing where
+  // the user left them open. It depends on earlier calls as well as on the seed.
   RunPlan with_everything_varied(std::uint64_t seed);
 
  private:
   // Returns whether the user left this setting unspecified.
   bool is_unspecified(PlanMember setting) const { return !asked_.is_given(setting); }
+  // Returns the plan with its defaults filled in. Throws UsageError if it cannot be run.
   RunPlan resolved(RunPlan plan) const;
   // Returns the user's unresolved plan with this seed and without its expected verdict.
   RunPlan seeded(std::uint64_t seed) const;
   // Applies the change if the plan can still be run with it.
   void try_change(RunPlan& plan, const std::function<void(RunPlan&)>& change) const;
 
-  // For an application, returns a long run with link faults, kills and pauses on one call in 16.
+  // On every 16th call for an application, returns a long plan with link faults, kills and pauses.
+  // Otherwise, or if the user's settings or the budget rule that out, returns nothing.
   std::optional<RunPlan> with_long_faults(std::uint64_t seed);
-  // If the manifest has a progress deadline, returns a run that tests failover on one call in 16.
+  // On every 16th call, returns a plan whose partition outlasts the manifest's progress deadline,
+  // to test failover. Otherwise, or if the target or the settings rule that out, returns nothing.
   std::optional<RunPlan> with_long_partition(std::uint64_t seed);
+  // Sorts the kinds of fault that this target can have into `groups_`, and records in `left_out_`
+  // why the others are excluded.
   void find_groups();
+  // Fills `workloads_` with the manifest's workloads that fit the plan. Apart from the default one,
+  // they must check only what the manifest guarantees.
   void find_workloads();
   // Returns the usable workloads that test SQL isolation; none unless the client speaks SQL.
   std::vector<std::string> isolation_workloads() const;
@@ -112,11 +126,14 @@ class PlanVariation final : public FaultVariation {
   bool has_own_load() const;
   // Draws the workload, its options, the rate and the number of clients.
   void vary_load(RunPlan& plan, bool is_light, Random random) const;
+  // Adds to the plan the fault group that is next in rotation, and a few random others.
   void vary_faults(RunPlan& plan, Random random);
   // Adds the fault group whose turn it is, and a second one that has seldom been paired with it.
   void choose_pair(RunPlan& plan, Random random);
   // Adds either all kinds of the group to the plan, or a random one with random parameters.
   void add_group(RunPlan& plan, const FaultGroup& group, Random& random) const;
+  // Usually draws an interval and a duration for each fault family, and sometimes makes elections
+  // trigger the faults. It keeps the user's settings, and does not change a scripted plan.
   void vary_timing(RunPlan& plan, Random random) const;
 
   RunPlan asked_;

@@ -15,6 +15,8 @@ namespace faultrig {
 // Returns the result of a cell that has not run.
 CellResult blank_result(const Cell& cell);
 
+// Converts a finished run of the cell into its result, which `assess` then compares with the
+// expectation.
 CellResult cell_result_of(const PlannedCell& cell, const Trial& trial);
 
 // How the process that ran a cell exited.

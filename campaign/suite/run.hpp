@@ -63,7 +63,10 @@ class SuiteRun {
 
   // Recovers the results that a killed suite had not yet written to its journal.
   void recover_results();
+  // Starts waiting cells and simulation workers while cores are free. It drops the cells that have
+  // a result already or cannot finish before the deadline.
   void start_what_fits();
+  // Returns whether the cell can finish before the suite's deadline. Always true for a simulation.
   bool has_time_for(const PlannedCell& cell) const;
   unsigned free_cores() const;
   // Returns whether the cores that the cell needs are free, and the remote hosts if it uses them.
@@ -71,7 +74,8 @@ class SuiteRun {
   bool is_live_running() const;
   // Returns the cell with its seed advanced past those that missed the expected anomaly.
   PlannedCell next_try(std::size_t number) const;
-  // Counts an attempt. Returns false if the cell had finished before the suite was resumed.
+  // Counts an attempt at the cell, and returns whether it must run. If it had finished before the
+  // suite was resumed, records that result and returns false.
   bool begin(std::size_t number);
   // Launches the cell's `faultrig run` as a child process.
   void start(std::size_t number);
@@ -82,12 +86,19 @@ class SuiteRun {
   // Fills `simulated_` with cell `number`, which has begun, and the simulated cells that follow it
   // in `waiting_`. Returns the position in `waiting_` from which to continue.
   std::size_t gather_simulated(std::size_t number, std::size_t place);
+  // Forks a process that runs simulated cells from the shared queue until it is empty.
   void start_worker();
   void requeue(std::size_t number);
   // Handles the exit of a child, which is a worker or a single cell's process.
   void take(const ChildProcesses::Ended& ended, Started& started);
+  // Collects the last results of a simulation worker and removes its files. If it died, the exit is
+  // attributed to the cell that it was running, or else to the next one in the queue.
   void handle_worker_exit(const ChildProcesses::Ended& ended, Started& started);
+  // Reads the results that the worker has written since the last call, and passes each to
+  // `take_result`.
   void take_results_of(SimulationWorker& copy);
+  // Reads the cell's result from its run folder and passes it to `take_result`. A run that the
+  // suite stopped is discarded, unless it is invalid or exited with 0.
   void handle_cell_exit(std::size_t number, const EndedRun& ended, bool is_stopped);
   // Passes a result to `keep`, or retries the cell after an environment error. Throws
   // EnvironmentError if the run failed and the disk is full.
@@ -101,9 +112,11 @@ class SuiteRun {
   bool deserves_folder(const CellResult& result) const;
   // Calls `stop_all` after a cancellation or once the deadline has passed.
   void stop_if_asked();
+  // Stops starting cells, and sends SIGTERM to all child processes without waiting for them.
   void stop_all();
   // Moves unclaimed simulated cells back to `waiting_`, so workers exit after their current cell.
   void requeue_simulations();
+  // Returns the id of the cell that the oldest child process is running, or "" if there is none.
   std::string longest_running() const;
 
   SuiteFolder& folder_;

@@ -60,6 +60,7 @@ class SimulatedCellQueue {
   SimulatedCellQueue(std::vector<std::size_t> numbers, const SeedPriorities* worth);
 
   std::size_t size() const { return numbers_.size(); }
+  // Returns the priorities by which cells are taken, or nullptr if they are taken in order.
   const SeedPriorities* worth() const { return worth_; }
   // Peeks at the cell that `take` would consider next. In later passes it returns the last cell,
   // and after all passes nothing.
@@ -108,7 +109,8 @@ class SimulationWorker {
   ExitCode execute(const SimulatedCellQueue& cells, const CellOf& cell_of,
                    const IsEnough& is_enough) const;
 
-  // The remaining methods are for the parent.
+  // Returns the file that receives what the worker prints. This and the methods below are for the
+  // parent process.
   const std::filesystem::path& output() const { return output_; }
   // Returns the results that were written since the last call, in order.
   std::vector<CellResult> new_results();

@@ -9,12 +9,15 @@
 
 namespace faultrig::declared {
 
+// Returns the schema of a suite file.
 const Key& suite();
+// Returns the schema of seeds.toml, which lists the seeds that once failed.
 const Key& kept_seeds();
 
 // The tables of a plan that a suite may have, other than [run].
 std::vector<std::string> plan_tables_of_suites();
-// Whether a cell may set it: it has a flag, and is not an axis of the matrix.
+// Returns whether a suite's cell may set this plan field: it has a flag, and is not an axis of the
+// matrix.
 bool is_cell_option(const PlanField& field);
 
 }  // namespace faultrig::declared
