@@ -24,9 +24,14 @@ class CatchUpWatch final : public RunObserver {
   CatchUpWatch(const TargetManifest& manifest, const RunPlan& plan, bool has_logs);
   RunHooks attach(RunParts& parts) override;
   void on_trace(const TraceEvent& event) override;
+  // Updates the list of lagging replicas, and returns true if all have caught up.
   bool has_settled(Duration waited) override;
+  // Records the time at which the wait for lagging replicas ended.
   void after_rest() override;
+  // Returns the replicas that had not caught up when they were last checked.
   std::vector<NodeName> stuck_nodes() const override;
+  // Stores the outcome of the wait in `record.catch_up`, with any reason to suspect the user's
+  // setup.
   void note_in(RunRecord& record) override;
 
  private:
@@ -39,6 +44,8 @@ class CatchUpWatch final : public RunObserver {
   std::string doubt_about_other_lines(const RunRecord& record) const;
   // Whether all replicas but the furthest, and at least two, are exactly one position behind it.
   bool do_followers_await_commit() const;
+  // Records the replication position or the snapshot index that a node's event reports. Other
+  // events are ignored.
   void take(const TraceEvent& event, Time now);
   // Updates the list of lagging replicas, and returns whether it is empty. The first call fixes the
   // goal, and leaves out the nodes that are not running.

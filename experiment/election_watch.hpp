@@ -30,8 +30,10 @@ class ElectionWatch final : public RunObserver {
   ElectionWatch(const TargetManifest& manifest, const RunPlan& plan);
   RunHooks attach(RunParts& parts) override;
   void on_trace(const TraceEvent& event) override;
+  // Returns a reason to end the main phase once two nodes have led in the same term.
   Stop has_seen_enough() override;
-  // Call this after the other observers, which may have reported the same violation.
+  // Adds any violation by two leaders in one term to the record, or else why leaders could not be
+  // checked. Call this after the other observers, which may have reported the same violation.
   void note_in(RunRecord& record) override;
 
  private:

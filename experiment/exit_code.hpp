@@ -12,9 +12,11 @@ namespace faultrig {
 struct JudgedRun;
 
 ExitCode exit_code_of(Validity validity);
-// An anomaly takes precedence over an environment error, and that over an interruption.
+// Returns the exit code for a run with this verdict. An anomaly takes precedence over an
+// environment error, and that over an interruption.
 ExitCode exit_code_of(Validity validity, const RunRecord& record);
-// Like the above, but returns `unknown` for a valid run whose plan expects another verdict.
+// Returns the run's exit code, which is `unknown` for a valid run whose plan expects another
+// verdict.
 ExitCode exit_code_of(const JudgedRun& run);
 // Returns the more serious of two exit codes, by the same precedence.
 ExitCode worse(ExitCode a, ExitCode b);

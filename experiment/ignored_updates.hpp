@@ -11,7 +11,9 @@
 
 namespace faultrig {
 
-// Makes `verdict` unknown if a live run of the user's own manifest shows such updates.
+// Makes `verdict` unknown if the system acknowledged lock releases, cart deletions or offset
+// commits, but seems to have ignored them. It applies only to unscripted live runs of a user's
+// manifest.
 void doubt_ignored_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict);
 

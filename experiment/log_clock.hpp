@@ -20,11 +20,13 @@ class LogClock final : public RunObserver {
   // constructor, since it takes the wall time from the file that the constructor has created.
   void note_wall_clock(Time now);
   RunHooks attach(RunParts& parts) override;
+  // Records the sizes of the logs if that is due. It never stops the run.
   Stop on_tick() override;
   // Records the current sizes. If the disk is full, the recording stops and the run continues.
   void record_sizes(Time now);
 
  private:
+  // Appends a line of JSON to the file of log sizes. After a write error it silently does nothing.
   void write(const Value& line);
   struct Log {
     NodeName node;

@@ -40,9 +40,13 @@ class LogWatch final : public RunObserver {
   // Reports the lines of `log:` triggers as events of that name. With any trigger the logs are read
   // more often. Call it before `attach`.
   void watch_triggers(const std::vector<std::string>& triggers);
-  // Requires a run folder if there is anything to look for.
+  // Locates the nodes' logs, and arranges to pass matching lines to the run's observers as trace
+  // events. Requires a run folder, unless there is nothing to look for.
   RunHooks attach(RunParts& parts) override;
+  // Reads new log lines if that is due. It never stops the run.
   Stop on_tick() override;
+  // Reads new log lines, and returns a node that has yet to log its ready line or finish its
+  // bootstrap command, if any.
   std::optional<AwaitedNode> unready_node() override;
   // Sets the receiver of the events, for reading stored logs without a run.
   void set_event_sink(std::function<void(const TraceEvent&)> to) { tell_ = std::move(to); }

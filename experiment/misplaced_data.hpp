@@ -10,9 +10,9 @@
 
 namespace faultrig {
 
-// Sets `has_empty_data` and `discarded_file` if no node has stored anything in {data}, and the
-// latter also if only a service such as a broker has not. The nodes must have stopped, and their
-// data folders must be in the run folder.
+// Records signs that the system keeps its data outside {data}: `has_empty_data` if no node stored
+// anything there, and `discarded_file` if such a system or service lost a file in /tmp. The nodes
+// must have stopped, and their data folders must be in the run folder.
 void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest,
                          RunRecord& record);
 

@@ -47,8 +47,8 @@ class PositionBatches {
            (lag < min_step_ && has_regular_steps());
   }
 
-  // The largest step if the log has a position only now and then, as at a start or once a second.
-  // Otherwise 0.
+  // Returns the largest jump between logged positions if the node logs them only occasionally, as
+  // at startup or once a second. Otherwise returns 0.
   double occasional_step() const {
     return prompt_steps_ < min_lines && max_step_seen_ > 1 ? max_step_seen_ : 0;
   }
@@ -76,6 +76,7 @@ class PositionBatches {
     return steps >= min_lines && (divisor > 1 || 2 * small > steps);
   }
 
+  // Returns the batch of log lines with the fewest lines so far, including the current one.
   Batch smallest() const {
     return smallest_ && smallest_->lines < current_.lines ? *smallest_ : current_;
   }

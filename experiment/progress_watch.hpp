@@ -37,11 +37,21 @@ class ProgressWatch final : public RunObserver {
   // Does nothing if the plan has a progress check of its own, as a simulation has.
   ProgressWatch(const TargetManifest& manifest, const RunPlan& plan);
   RunHooks attach(RunParts& parts) override;
+  // Restarts the progress deadline when a client is served, and counts each node's unserved
+  // requests.
   void on_event(const Event& event) override;
+  // Resumes the check during the recovery phase, until a client is served.
   void on_progress(const RunProgress& progress) override;
+  // Checks the progress deadline during the recovery phase. It never stops the run.
   Stop on_tick() override;
+  // Checks the progress deadline if that is due. Returns a reason to end the main phase if a
+  // healthy majority has missed it, unless this run continues after violations.
   Stop has_seen_enough() override;
+  // Returns the client-facing nodes of the majority that missed the deadline, if that ended the
+  // run.
   std::vector<NodeName> stuck_nodes() const override;
+  // Stores the missed deadline, or else the longest wait for service, in `record.progress`. Adds a
+  // warning instead if progress could not be checked.
   void note_in(RunRecord& record) override;
 
  private:
@@ -54,12 +64,15 @@ class ProgressWatch final : public RunObserver {
   bool is_service(const Event& event) const;
   // Tracks the longest time for which updates kept failing while a majority was healthy.
   void note_update(const Event& event, Time invoked);
+  // Returns why this run gives no evidence about the progress deadline, or "" if it does.
   std::string why_unchecked() const;
   // Adds a hint if the faults may not have tested a failover: they were too short, or the leader is
   // unknown.
   void note_short_faults(RunRecord& record) const;
   // Updates the healthy majority, and records a violation if it has served no client in time.
   void look(Time now);
+  // Polls which nodes are down and which links are faulty. For each that has just come back,
+  // computes the time from which it counts as recovered.
   void note_outages(Time now);
   // Returns a recovered, connected majority whose other nodes are all down or cut off, or else
   // none.
@@ -68,6 +81,8 @@ class ProgressWatch final : public RunObserver {
   // the nodes or stop nodes outside `majority`, no data is corrupted and no node is waiting to
   // rejoin.
   bool has_harmless_faults(const std::vector<NodeName>& majority) const;
+  // Restarts the deadline by which a client must be served, and clears the counts of unserved
+  // requests.
   void restart_wait(Time now);
 
   std::chrono::milliseconds within_{};  // 0: nothing is checked

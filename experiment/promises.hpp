@@ -11,9 +11,11 @@
 
 namespace faultrig {
 
-// These set `plan.progress` and `plan.convergence` from the manifest. Both throw UsageError for an
-// option that the manifest does not have.
+// Sets `plan.progress`, unless it is set, to the time within which the manifest guarantees that a
+// healthy majority serves a client. Throws UsageError for an unknown option of the target.
 void promise_progress(RunPlan& plan, const TargetManifest& manifest);
+// Sets `plan.convergence`, unless it is set, to the time within which the manifest guarantees that
+// healed nodes agree. Throws UsageError for an unknown option of the target.
 void promise_convergence(RunPlan& plan, const TargetManifest& manifest);
 
 // Sets `plan.promise`, the consistency model to check, to the first of the manifest's models that

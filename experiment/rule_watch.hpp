@@ -39,9 +39,15 @@ class RuleWatch final : public RunObserver {
 
   RunHooks attach(RunParts& parts) override;
   void on_trace(const TraceEvent& event) override;
+  // Starts buffering events when healing begins, if a rule refers to healing. In a long run it also
+  // discards old events.
   void on_progress(const RunProgress& progress) override;
+  // Returns a reason to end the main phase once a rule has been violated.
   Stop has_seen_enough() override;
+  // Returns true if no rule is still waiting for an event that must follow an earlier one.
   bool has_settled(Duration waited) override;
+  // Finishes checking, and adds the violated rules, the unchecked rules and any gaps in the traces
+  // to the record.
   void note_in(RunRecord& record) override;
   // Checks one event. To check stored logs, pass their events in order of time and then call
   // `note_in`.
@@ -66,6 +72,8 @@ class RuleWatch final : public RunObserver {
   // Tells the checker which nodes exited and when faults were healed. After an environment error,
   // any node may be missing events.
   void note_ends(const RunRecord& record);
+  // Checks the events that were buffered since healing began, with `healed_event` inserted at its
+  // time.
   void check_buffered_events(const RunRecord& record);
 
   std::vector<std::string> names_;    // the rules' names

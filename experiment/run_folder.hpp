@@ -33,9 +33,9 @@ struct RunResult : VerdictSummary {
   std::string interrupted;
   StopCause stopped_by = StopCause::other;
 
-  // The first reason of the verdict that decided the validity, and its cause. Both are empty for a
-  // valid run.
+  // Returns the first reason of the verdict that decided the validity, or "" for a valid run.
   std::string reason() const;
+  // Returns the cause given by the verdict that decided the validity; it is empty for a valid run.
   WhyUnknown why() const;
   // Removes the verdict of this check, if there is one. The others then decide the validity.
   void ignore(std::string_view check);

@@ -18,12 +18,14 @@ class SharedDataWatch final : public RunObserver {
  public:
   SharedDataWatch(const TargetManifest& manifest, std::filesystem::file_time_type started);
   RunHooks attach(RunParts& parts) override;
+  // Periodically checks whether another run is using the same manifest.
   Stop on_tick() override;
   // Sets `shared_file`, and `catch_up->setup_doubt` if the replicas share a database. It needs the
   // finished record, with the results of all observers and of note_misplaced_data.
   void note_shared_database(RunRecord& record);
 
  private:
+  // Sets `has_overlapped_` if another run holds a lock on the same manifest.
   void look_for_other_runs();
 
   Descriptor manifest_;

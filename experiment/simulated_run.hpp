@@ -65,9 +65,10 @@ JudgedRun simulate(const ReadySimulation& ready, std::uint64_t seed,
 // Throws UsageError where `simulate` would, without running anything.
 void check_simulable(const ReadySimulation& ready);
 
-// These two prepare the plan themselves, and use its own seed.
+// Validates the plan, simulates one run with the plan's own seed, and checks it.
 JudgedRun simulate(const RunPlan& plan, const TargetManifest& manifest,
                    const SimulationExtras& extras = {});
+// Throws UsageError if the plan cannot be simulated with its own seed. It runs nothing.
 void check_simulable(const RunPlan& plan, const TargetManifest& manifest);
 
 // Simulates a finished run again from its seed, and returns its messages up to `until`. Returns

@@ -16,7 +16,8 @@
 
 namespace faultrig {
 
-// Makes the verdict unknown if a live run of a user's queue has several such elements.
+// Makes the verdict unknown if a queue moved past several acknowledged elements and never delivered
+// them, so that they were probably lost. It applies only to live runs of a user's manifest.
 void doubt_skipped_elements(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict);
 

@@ -39,7 +39,9 @@ class StatusChecker {
   explicit StatusChecker(const TargetManifest& manifest);
   // Returns whether the manifest gives any way to read leaders, terms, votes or states.
   bool has_sources() const { return leader_ || term_ || vote_ || state_ || has_query_; }
+  // Returns whether the manifest gives a log pattern or a query that can report state hashes.
   bool reads_states() const { return state_ || has_query_; }
+  // Returns whether the manifest has a status query, `roles.status`.
   bool has_query() const { return has_query_; }
 
   // Checks one line of a node's log.
@@ -60,6 +62,8 @@ class StatusChecker {
   const std::vector<BrokenInvariant>& violations() const { return violations_; }
   // The index in the node's last report of its state.
   std::optional<std::int64_t> index_of(const NodeName& node) const;
+  // Adds the violations about terms, votes and states to the record, and says what could not be
+  // checked. It omits violations that a mistaken log pattern may explain.
   void note_in(RunRecord& record) const;
 
  private:
@@ -106,12 +110,16 @@ class StatusChecker {
   // Checks the term in a line about a change of role. A line about becoming leader that
   // `leader_log` misses turns this inference off.
   void take_inferred(const Report& report, bool is_leader_line);
+  // Records a term that a node reported, and a violation if it is below an earlier term of that
+  // node or one that had to survive a restart. Does nothing without a term.
   void take_term(Source source, const Value& fields, std::optional<std::int64_t> term,
                  Report report);
   // Dismisses a possible replay once all its awaited terms have come, or reports its violation if
   // they are late.
   void follow_replay(Group& group, const Report& report);
+  // Records a node's vote, and a violation if the node has voted differently in the same term.
   void take_vote(const Value& fields, Report report);
+  // Records a node's state hash at an index, and a violation if another hash was reported for it.
   void take_state(const Value& fields, Report report);
   // Builds a violation that quotes both lines, without recording it.
   BrokenInvariant conflict(std::string property, std::string headline, const Report& first,
@@ -148,7 +156,8 @@ class StatusChecker {
 // place of \d+, or only with a unit after it; otherwise empty.
 std::string describe_partial_number(const std::string& line, std::int64_t number);
 
-// Matches a line in which a node takes a role, with the groups `role` and `term`.
+// Returns a regular expression for log lines in which a node takes a role, with the groups `role`
+// and `term`.
 std::string role_change_pattern();
 
 }  // namespace faultrig
