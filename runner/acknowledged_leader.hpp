@@ -27,6 +27,8 @@ class AcknowledgedLeader final : public RunObserver {
   explicit AcknowledgedLeader(bool needs_refusals) : needs_refusals_(needs_refusals) {}
 
   RunHooks attach(RunParts& parts) override;
+  // Tracks the outcomes of writes, and emits a leader event to the observers when they show a new
+  // leader.
   void on_event(const Event& event) override;
   // Records the outcome of a write. Returns true if `node` has just become the leader.
   bool note_write(const NodeName& node, bool is_acknowledged, bool has_had_faults);

@@ -5,8 +5,9 @@
 
 namespace faultrig {
 
-// Adds such a warning to the record, if the run is valid and its manifest is the user's own. A
-// queue that lacks several elements although it had no faults becomes unknown instead.
+// Adds a warning if a valid bank, counter or queue run of a user's manifest could not have detected
+// some kind of anomaly. A queue that lacks several elements although it had no faults becomes
+// unknown instead.
 void warn_of_blind_spots(JudgedRun& run);
 
 }  // namespace faultrig

@@ -14,6 +14,7 @@ namespace faultrig {
 class MainPhaseCpu final : public RunObserver {
  public:
   RunHooks attach(RunParts&) override { return {.on_progress = true}; }
+  // Samples the CPU use when the main phase begins and when it ends.
   void on_progress(const RunProgress& progress) override {
     const bool is_main = progress.phase == RunPhase::main;
     if (is_main == was_main_) return;
@@ -21,6 +22,7 @@ class MainPhaseCpu final : public RunObserver {
     if (was_main_) cpu_ = cpu;
     was_main_ = is_main;
   }
+  // Stores the main phase's CPU use in the record.
   void note_in(RunRecord& record) override { record.cpu = cpu_; }
 
  private:

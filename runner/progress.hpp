@@ -19,6 +19,8 @@ class ProgressDisplay final : public RunObserver {
   void note_in(RunRecord& record) override;
 
  private:
+  // Prints the progress to standard error, by rewriting the live line or, in the style `lines`, as
+  // a new line for each phase and every ten seconds.
   void show(const RunProgress& progress);
 
   Style style_;

@@ -28,11 +28,17 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
                  std::optional<std::chrono::milliseconds> timeout);
 
   RunHooks attach(RunParts& parts) override;
+  // Returns the first replica that is not ready yet, if any.
   std::optional<AwaitedNode> unready_node() override;
 
+  // Starts the node, but defers its first start until its dependencies are ready. Does nothing for
+  // a one-shot job that has finished.
   void start(const NodeName& node) override;
+  // Returns the node's status. A node whose start is deferred and a finished one-shot job both
+  // count as running.
   NodeStatus status(const NodeName& node) override;
-  // Throws UnreadyTarget for a service that has run out of time.
+  // Tests connectivity, updates which replicas are ready, and starts those whose dependencies are.
+  // Throws UnreadyTarget if a service exits or runs out of time during startup.
   Connectivity probe(std::chrono::milliseconds timeout) override;
   std::string version(const NodeName& node) const override;
 
@@ -49,12 +55,14 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
     bool is_finished_job = false;
   };
 
+  // Returns how long the replica may take to become ready.
   std::chrono::milliseconds timeout_of(const Replica& replica) const;
   // Updates `is_ready` from the log and the probe. Throws UnreadyTarget if the time has run out.
   void check_readiness(Replica& replica, const Connectivity& measured);
   // Whether its dependencies are ready. Replicas that use an SQL database also wait for their first
   // replica, unless they form a cluster.
   bool may_start(const Replica& replica) const;
+  // Starts the replica for the first time, and sets its deadline for becoming ready.
   void launch(Replica& replica);
   // Whether it may be a one-shot job: it has no port, and either is never restarted, or has
   // dependents while no fault has been injected yet.

@@ -7,7 +7,7 @@
 
 namespace faultrig {
 
-// Requires `experiment.simulation`.
+// Returns a runner that simulates the experiment in this process. Requires `experiment.simulation`.
 std::unique_ptr<Runner> make_simulation_runner(Experiment experiment, OutputOptions output = {});
 
 // A simulation of a plan file, with the defaults that `faultrig run` would give it. The target's

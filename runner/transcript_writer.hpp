@@ -22,7 +22,10 @@ class TranscriptWriter final : public RunObserver {
   TranscriptWriter(live::ClientRun& clients, const RunPlan& plan)
       : clients_(clients), is_wanted_(plan.keep_last.count() == 0) {}
   RunHooks attach(RunParts& parts) override;
+  // When an operation completes, appends its requests and responses to the transcript.
   void on_event(const Event& event) override;
+  // Adds warnings to the record about an incomplete transcript, SQL forms that the server rejected,
+  // and schema changes that never succeeded.
   void note_in(RunRecord& record) override;
 
  private:

@@ -31,6 +31,8 @@ struct RunNote {
   std::uint64_t comparisons = 0;
 
   enum class Comparison : std::uint8_t { none, lower, same, higher };
+  // Returns how `numbers[number]` compares with the same field in the node's previous note whose
+  // name has the index `name_before`.
   Comparison comparison(std::size_t number, std::size_t name_before) const {
     return static_cast<Comparison>(comparisons >> bit_offset(number, name_before) & 3);
   }
@@ -63,8 +65,10 @@ class CoverageRecorder final : public sim::RunListener {
   void on_answer(Time now, std::size_t node, const Value& body) override;
   void on_trace(Time now, std::size_t node, const TraceEffect& said) override;
   void on_trace(Time now, std::size_t node, const NumbersEffect& said) override;
+  // Records that the node's process has started, if `begins`, or else ended.
   void on_life(Time now, std::size_t node, bool begins) override;
 
+  // Moves out the notes collected so far. Call it once, after the run.
   RunNotes take() { return std::move(notes_); }
 
  private:
@@ -87,6 +91,8 @@ class CoverageRecorder final : public sim::RunListener {
   std::uint32_t place_of(Kind kind, std::string_view word);
   // Returns the first `max_numbers` integer fields, skipping `msg_id` and `in_reply_to`.
   static Numbers numbers_in(const Value& fields);
+  // Counts an occurrence of the event with index `name`. Its first `max_per_name` occurrences are
+  // also stored, with their numbers.
   void add(Time now, std::size_t node, std::uint32_t name, const Numbers& numbers);
   // Fills in `note.comparisons`. `before` has the node's previous numbers for each name.
   void compare(const Numbers& numbers, const std::vector<Numbers>& before, RunNote& note) const;

@@ -63,6 +63,7 @@ class EventCoverage {
     bool is_whole = true;      // every occurrence was examined
     bool takes_a_kill = true;  // it occurred only when its node started or exited
   };
+  // Returns the phrase for an event in reports, such as "a message `request_vote`".
   static std::string name_of(const std::string& event);
 
   std::string leader_event_;

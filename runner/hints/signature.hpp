@@ -27,6 +27,7 @@ struct SignatureRecord {
   std::string bug;
   std::uint64_t runs = 0;
   std::map<std::string, std::uint64_t> features;  // how many of the runs had each feature
+  // Counts one more run that found this bug, and each of that run's features.
   void add(const std::vector<std::string>& signature);
 };
 
@@ -46,9 +47,10 @@ std::vector<Likeness> compare(const std::vector<std::string>& signature,
 std::vector<std::string> hint_words(const std::vector<Likeness>& likely,
                                     const TargetManifest& manifest);
 
-// These write and read a target's signature file, which has one line for each record. Reading
-// throws UsageError.
+// Formats the records as a target's signature file, with one line for each.
 std::string to_text(const std::vector<SignatureRecord>& records);
+// Parses a target's signature file, which lists the symptoms of each planted bug. Throws
+// UsageError.
 std::vector<SignatureRecord> read_signatures(std::string_view text, const std::string& file);
 
 }  // namespace faultrig

@@ -32,6 +32,8 @@ class HourlyReport final : public RunObserver {
   // Updates the current hour's length and fault count, and reports each hour that has ended.
   void pass_time(Time now);
   void measure();  // records the peak memory and the disk use for the current hour
+  // Measures memory and disk use, adds the current hour to the text for hours.jsonl, and prints it
+  // to standard error unless the run is quiet.
   void report_hour();
 
   std::filesystem::path folder_;

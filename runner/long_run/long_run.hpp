@@ -29,7 +29,11 @@ class LongRun final : public RunObserver {
   RunHooks attach(RunParts& parts) override;
   void on_event(const Event& event) override;
   void on_progress(const RunProgress& progress) override;
+  // Starts or applies a background check and pruning of the history, if one is due. Returns the
+  // anomaly that such a check has found, if any, which ends the main phase.
   Stop has_seen_enough() override;
+  // Closes the hourly report, and records how much history was pruned and any doubts about that
+  // part.
   void note_in(RunRecord& record) override;
   // Compacts the traces, after the nodes have stopped. A write error becomes a warning.
   void close_logs(RunRecord& record) const;

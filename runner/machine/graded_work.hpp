@@ -15,8 +15,9 @@ struct ProgramTime {
   std::chrono::milliseconds waited{};
 };
 
-// These measure and kill all descendants of this process. Each may take some milliseconds.
+// Returns the CPU time and CPU wait of all descendants of this process. It may take milliseconds.
 ProgramTime cpu_time_of_programs();
+// Kills all descendants of this process. It may take milliseconds.
 void kill_child_programs();
 
 // Returns a random token of 16 hexadecimal digits.

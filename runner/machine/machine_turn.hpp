@@ -27,7 +27,10 @@ class VmBranchPoint final : public RunObserver {
   // cleared if a script takes over, so that the run does not wait for them.
   const RunPlan& install_hooks(RunContext& context, const Experiment& begun);
   RunHooks attach(RunParts& parts) override;
+  // Records the time of the first successful operation.
   void on_event(const Event& event) override;
+  // Records the command that repeats the run. If the run has branched, the branch's plan replaces
+  // the one in the record and in plan.toml.
   void note_in(RunRecord& record) override;
 
  private:

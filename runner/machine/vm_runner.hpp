@@ -13,9 +13,11 @@
 
 namespace faultrig {
 
-// See make_runner.
+// Prepares the kernel and the image, and returns a runner that makes each run in a deterministic
+// VM. If `runs_at_once` is positive, it also makes sure that there is a snapshot of a booted VM.
 std::unique_ptr<Runner> make_vm_runner(Experiment experiment, OutputOptions output,
                                        int runs_at_once);
+// Returns a runner for the plan of a stored run, with that run's VM configuration.
 std::unique_ptr<Runner> make_vm_runner(const StoredRun& stored, OutputOptions output);
 
 // Prints the output of a run in a VM, with the name of its folder on this host. With `is_quiet`,

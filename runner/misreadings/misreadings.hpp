@@ -14,7 +14,8 @@
 
 namespace faultrig {
 
-// Makes the verdict unknown if another reading explains it, and says what to change.
+// Makes an invalid run unknown if its anomaly may come from misinterpreted responses, such as a
+// value taken from the wrong field, and says what to change in [client].
 void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const Workload& workload,
                              const Options& client);
 

@@ -34,7 +34,7 @@ class InvalidRun {
 
   const RunRecord& record() const { return run_.record; }
   const Options& client() const { return client_; }
-  // By the kind of operation, and then in the order of the history.
+  // Returns the responses to successful operations, by kind of operation and in history order.
   const std::map<std::string, std::vector<SuccessResponse>>& responses() const {
     return responses_;
   }
@@ -42,7 +42,9 @@ class InvalidRun {
     return run_.history.operations()[response.index];
   }
   std::vector<Operation> copy_of_operations() const;
+  // Returns whether the checker with this name found the run invalid.
   bool is_violated(std::string_view checker) const;
+  // Returns whether the operation completed before the first fault, or the run had no faults.
   bool precedes_faults(const SuccessResponse& response) const {
     return record().faults.empty() ||
            operation_of(response).complete_time < record().faults.front().started;
@@ -57,49 +59,65 @@ class InvalidRun {
   std::map<std::string, std::vector<SuccessResponse>> responses_;
 };
 
-// Each function below tries one interpretation, and returns an explanation for the user if it
-// accounts for the anomaly, or "" if it does not.
-//
-// refusals.cpp: some responses with a 2xx status were not successes.
+// Returns advice if the anomaly disappears when some responses with a 2xx status count as refusals,
+// and otherwise "". See refusals.cpp.
 std::string explain_by_refusals(const InvalidRun& run);
-// Responses with an unusual status in their body were errors, so their outcome is unknown.
+// Returns advice if the anomaly disappears when responses with an unusual status in their body
+// count as having an unknown outcome, and otherwise "".
 std::string explain_by_error_codes(const InvalidRun& run);
-// An acquire or a cas was declined if a field of its response differs from the request.
+// Returns advice if the anomaly disappears when an acquire or a cas counts as failed wherever a
+// field of its response differs from the request, and otherwise "".
 std::string explain_by_current_state(const InvalidRun& run);
-// Every request of one kind got an HTML page, as from a wrong path.
+// Returns advice if every request of one kind got an HTML page, as from a wrong path, and the
+// anomaly disappears when they count as failed, and otherwise "".
 std::string explain_by_fallback_page(const InvalidRun& run);
 
-// wrong_fields.cpp: the templates name the wrong fields.
+// Returns advice if the anomaly disappears when results are taken from another field of the
+// responses, and otherwise "". See wrong_fields.cpp.
 std::string explain_by_other_field(const InvalidRun& run);
-// Reads list many rows, but few of the added elements.
+// Returns advice if reads list many rows but few of the added elements, which suggests the wrong
+// column, and otherwise "".
 std::string explain_by_other_column(const InvalidRun& run);
-// Dequeues return many items, but none of the enqueued values.
+// Returns advice if dequeues return many items but none of the enqueued values, which suggests the
+// wrong field, and otherwise "".
 std::string explain_by_other_payload(const InvalidRun& run);
-// Every SQL read returned its own key.
+// Returns advice if every SQL read returned its own key instead of a value, and otherwise "".
 std::string explain_by_key_column(const InvalidRun& run);
-// The value is not in the first column of a query.
+// Returns advice if the value does not seem to be the first column of the SQL query for reads, and
+// otherwise "".
 std::string explain_by_first_column(const InvalidRun& run);
-// Results are numbers within a fixed text.
+// Returns advice if the anomaly disappears when results such as "order-17" are taken as their
+// numbers, and otherwise "".
 std::string explain_by_formatted_values(const InvalidRun& run);
-// Updates do not send the field that reads return, so the server stores a default.
+// Returns advice if updates do not send the field that reads return, so that the server stores a
+// default, and otherwise "".
 std::string explain_by_ignored_field(const InvalidRun& run);
-// Every update's response has a count of 0, or of 1 in a counter that ignores the amount.
+// Returns advice if every response to an update has a count of 0, or of 1 in a counter that ignores
+// the amount, and otherwise "".
 std::string explain_by_reported_count(const InvalidRun& run);
-// Every add to a counter adds one, whatever its delta.
+// Returns advice if a counter's anomaly disappears when every add counts as 1, whatever its delta,
+// and otherwise "".
 std::string explain_by_ignored_amount(const InvalidRun& run);
-// Most reads returned the row of another key.
+// Returns advice if most reads returned the row of another key, as when the server ignores their
+// filter, and otherwise "".
 std::string explain_by_ignored_filter(const InvalidRun& run);
-// Reads return only recent rows.
+// Returns advice if the oldest rows kept leaving the list after healing, as when reads return only
+// recent ones, and otherwise "".
 std::string explain_by_time_window(const InvalidRun& run);
-// A dequeue returned several items, of which only the first was read.
+// Returns advice if a dequeue returned several items, of which the client read only the first, and
+// otherwise "".
 std::string explain_by_batches(const InvalidRun& run);
-// A bank's query has no ORDER BY.
+// Returns advice if a bank's totals are right but its query has no ORDER BY, so that accounts may
+// be mixed up, and otherwise "".
 std::string explain_by_unordered_rows(const InvalidRun& run);
-// The acquire or the release of a lock does not send {owner}.
+// Returns advice if the acquire or the release of a lock does not send {owner}, and otherwise "".
 std::string explain_by_missing_owner(const InvalidRun& run);
+// Returns advice if a bank's anomaly disappears when each transfer's `from` and `to` are swapped,
+// and otherwise "".
 std::string explain_by_swapped_accounts(const InvalidRun& run);
 
-// row_order.cpp: the rows of a bank were taken for the wrong accounts.
+// Returns advice if a bank's balances fit its accounts in another order, or accounts numbered from
+// 1, and otherwise "". See row_order.cpp.
 std::string explain_by_row_order(const InvalidRun& run);
 
 }  // namespace faultrig
