@@ -23,7 +23,8 @@ Value as_amount_if_possible(const Value& value);
 // wrong column would appear to work until a request fails. Clients therefore skip the first unused
 // number, which only such a read can return.
 bool shows_row_ids(const Value& list, std::int64_t skipped);
-// Returns the completion that reports such a read as a setup mistake.
+// Returns the completion that reports a setup mistake: a read listed row IDs instead of elements,
+// since it contains `skipped`, a number that no client sent.
 Completion row_ids_mistake(std::int64_t skipped);
 
 // Reports a read of one key, or a dequeue, that returned a list or an object. If one of its fields
@@ -43,7 +44,8 @@ Completion initial_balances_mistake(std::size_t accounts, std::int64_t total,
 // to name one resource and do not. Paths that name an operation, such as /get/{key}, differ on
 // purpose.
 bool has_other_path(const std::string& read, const std::string& write);
-// Reports status 404 from a read with such a path. It applies until some read has returned a value.
+// Returns the completion that reports a setup mistake: a read got status 404, and its path differs
+// from that of writes. It applies until some read has returned a value.
 Completion read_path_mistake();
 
 }  // namespace faultrig

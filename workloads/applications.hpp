@@ -20,9 +20,14 @@ inline constexpr const char* delivery_summary =
 inline constexpr const char* cache_summary =
     "values that may be stale for a limited time: write, read";
 
-// All throw UsageError for an option that is unknown or out of range.
+// Parses the options of `exactly_once`, whose clients retry with an idempotency key, and returns
+// its factory. Throws UsageError for an invalid option.
 WorkloadMaker read_exactly_once_workload(const RunPlan& plan);
+// Parses the options of `delivery`, whose accepted requests must take effect at least once, and
+// returns its factory. Throws UsageError for an invalid option.
 WorkloadMaker read_delivery_workload(const RunPlan& plan);
+// Parses the options of `cache`, whose reads may be stale for a limited time, and returns its
+// factory. Throws UsageError for an invalid option.
 WorkloadMaker read_cache_workload(const RunPlan& plan);
 // Returns how long the plan allows a `cache` value to be stale (`max_stale_ms`).
 Duration max_staleness_of(const RunPlan& plan);

@@ -22,7 +22,8 @@ inline constexpr const char* bank_summary =
     "bank accounts: transfers between two accounts, and reads of all accounts in one transaction "
     "(Jepsen's bank)";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the plan's options for the workload `bank`, and returns its factory. Throws UsageError for
+// an option that is unknown or out of range.
 WorkloadMaker read_bank_workload(const RunPlan& plan);
 
 }  // namespace faultrig

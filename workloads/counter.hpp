@@ -25,7 +25,8 @@ class CounterCodec : public ClientCodec {
 inline constexpr const char* counter_summary =
     "a counter: add, read (Maelstrom g-counter and pn-counter)";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the plan's options for the workload `counter`, and returns its factory. Throws UsageError
+// for an option that is unknown or out of range.
 WorkloadMaker read_counter_workload(const RunPlan& plan);
 
 }  // namespace faultrig

@@ -18,7 +18,8 @@ class EchoCodec : public ClientCodec {
 
 inline constexpr const char* echo_summary = "messages that are returned unchanged: echo";
 
-// Throws UsageError for an unknown option. This workload has none of its own.
+// Parses the plan's options for the workload `echo`, and returns its factory. Throws UsageError for
+// an unknown option. This workload has none of its own.
 WorkloadMaker read_echo_workload(const RunPlan& plan);
 
 }  // namespace faultrig

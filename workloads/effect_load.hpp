@@ -26,18 +26,25 @@ namespace faultrig {
 // What the clients of one run have sent and seen. The codec writes it, and the generators read it.
 class RequestLedger {
  public:
+  // Records the element of an add as sent. For a read, records how many adds were acknowledged
+  // before it.
   void note_request(const Invocation& invocation);
+  // Records that the add of this element was acknowledged. Repeats are ignored.
   void note_accepted(const Value& element);
+  // Records a read's result: which sent elements have arrived, which were there before, and whether
+  // any is duplicated, or acknowledged but missing.
   void note_read(ProcessId process, const Value::List& elements);
 
   // The next number above `last` that no request and no row has.
   std::int64_t unused_after(std::int64_t last) const;
-  // The number that requests leave out, to recognize row IDs (application_replies.hpp). There is
-  // one while nothing has arrived, if a read succeeded before the first request.
+  // Returns the number that clients never send, so that a read which contains it must be listing
+  // row IDs. Returns nothing once a sent element has been read, or if no read preceded the first
+  // add.
   std::optional<std::int64_t> skipped() const { return arrived_.empty() ? skipped_ : std::nullopt; }
   // Returns unacknowledged requests: all that a read has shown, and the newest `max_others` of the
   // rest.
   std::vector<Value> unresolved(std::size_t max_others) const;
+  // Returns the elements of all adds that were sent, acknowledged or not.
   std::set<Value> sent() const;
   const std::set<Value>& existing() const { return existing_; }  // read before any client sent them
   const std::vector<Value>& accepted() const { return accepted_; }  // in order of acceptance
@@ -46,6 +53,7 @@ class RequestLedger {
   bool is_complete() const { return is_complete_; }  // the last read showed all accepted requests
   // Whether an accepted request has never been seen, although the newest one has.
   bool has_overtaken_request() const;
+  // Returns whether some read has listed a sent element more than once.
   bool has_duplicate() const { return has_duplicate_; }
   // Whether some read lacked a request that had been accepted before it began.
   bool has_lag() const { return has_lag_; }

@@ -52,6 +52,7 @@ class KafkaCodec final : public ClientCodec {
   bool names_several_;
 };
 
+// Parses the plan's options for the workload `kafka`, and returns its factory.
 WorkloadMaker read_kafka_workload(const RunPlan& plan);
 
 }  // namespace faultrig

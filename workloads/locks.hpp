@@ -28,7 +28,8 @@ class LockCodec : public ClientCodec {
 
 inline constexpr const char* lock_summary = "locks with tokens: acquire, release";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the plan's options for the workload `lock`, and returns its factory. Throws UsageError for
+// an option that is unknown or out of range.
 WorkloadMaker read_lock_workload(const RunPlan& plan);
 
 inline constexpr const char* fencing_summary =
@@ -56,6 +57,7 @@ class FencingCodec final : public ClientCodec {
   std::shared_ptr<Tokens> tokens_ = std::make_shared<Tokens>();  // kept up to date by reply()
 };
 
+// Parses the plan's options for the workload `fencing`, and returns its factory.
 WorkloadMaker read_fencing_workload(const RunPlan& plan);
 
 }  // namespace faultrig

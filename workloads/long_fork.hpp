@@ -23,7 +23,8 @@ class LongForkCodec : public ClientCodec {
 inline constexpr const char* long_fork_summary =
     "keys written once and read in groups (Maelstrom txn-rw-register)";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the plan's options for the workload `long_fork`, and returns its factory. Throws
+// UsageError for an option that is unknown or out of range.
 WorkloadMaker read_long_fork_workload(const RunPlan& plan);
 
 }  // namespace faultrig

@@ -17,6 +17,7 @@ class OnEvent final : public Generator {
       : inner_(std::move(inner)), listener_(std::move(listener)) {}
 
   Offer offer(const GeneratorContext& context) override { return inner_.offer(context); }
+  // Commits the wrapped generator to the operation that it offered last.
   void take() override { inner_.take(); }
   void update(const GeneratorContext& context, const GeneratorEvent& happened) override {
     listener_(happened);

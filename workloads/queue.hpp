@@ -23,7 +23,8 @@ class QueueCodec : public ClientCodec {
 
 inline constexpr const char* queue_summary = "a queue that is drained at the end: enqueue, dequeue";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the plan's options for the workload `queue`, and returns its factory. Throws UsageError
+// for an option that is unknown or out of range.
 WorkloadMaker read_queue_workload(const RunPlan& plan);
 
 }  // namespace faultrig

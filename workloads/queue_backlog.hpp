@@ -9,8 +9,9 @@
 
 namespace faultrig {
 
-// Sets the final phase, which gives up once nothing has arrived for `within`. It also wraps the
-// workload's codec and main generator, which must already be set.
+// Makes the workload's final phase repeat `drain` while enqueued elements are missing, until
+// nothing has arrived for `within`. It also wraps the workload's codec and main generator, which
+// must already be set.
 void drain_with_backlog(FinalPhase drain, Duration within, Workload& workload);
 
 }  // namespace faultrig

@@ -31,7 +31,8 @@ class RegisterCodec : public ClientCodec {
 inline constexpr const char* register_summary =
     "independent registers: read, write, compare-and-set (Maelstrom lin-kv)";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the plan's options for the workload `register`, and returns its factory. Throws UsageError
+// for an option that is unknown or out of range.
 WorkloadMaker read_register_workload(const RunPlan& plan);
 
 struct RegisterLoadOptions {

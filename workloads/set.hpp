@@ -29,9 +29,11 @@ namespace faultrig {
 // time linear in the size of a read.
 class KnownElements {
  public:
+  // Records that the element is in the set, because it was acknowledged or read.
   void know(const Value& element) {
     if (!set_bit(known_, element)) has_others_ = true;
   }
+  // Records that every element of this list is in the set.
   void know_all(const Value& elements) {
     for (const Value& element : elements.as_list()) know(element);
   }
@@ -49,6 +51,8 @@ class KnownElements {
   }
 
  private:
+  // Sets the bit with the element's number, growing `bits` as needed. Returns false, and does
+  // nothing, unless the element is a non-negative integer below 100 million.
   static bool set_bit(std::vector<bool>& bits, const Value& element) {
     constexpr std::int64_t limit = 100'000'000;
     if (!element.is_integer() || element.as_integer() < 0 || element.as_integer() >= limit) {
@@ -83,7 +87,8 @@ class SetCodec : public ClientCodec {
 inline constexpr const char* set_summary =
     "a grow-only set: add, read (Maelstrom g-set and broadcast)";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the plan's options for the workload `set`, and returns its factory. Throws UsageError for
+// an option that is unknown or out of range.
 WorkloadMaker read_set_workload(const RunPlan& plan);
 
 // Estimates the memory needed at the end of a run with `keep_last` at this rate. Every read returns

@@ -39,8 +39,8 @@ struct WorkloadSettings {
   std::optional<Bursts> bursts = {};        // instead of a steady rate
 };
 
-// `kinds` lists the operations that a script may use. Throws UsageError with the location of an
-// invalid step.
+// Extracts the settings that all workloads share, such as clients, rate and script. `kinds` lists
+// the operations that a script may use. Throws UsageError with the location of an invalid step.
 WorkloadSettings read_workload_settings(const RunPlan& plan, const std::vector<std::string>& kinds);
 
 // The integer keys that the script names, ascending.

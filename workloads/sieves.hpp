@@ -40,16 +40,19 @@ class KeptKeys {
   std::int64_t newest_;
 };
 
-// Discards all operations of a retired key together, once it has been reread (register.hpp).
+// Returns a history filter for long `register` runs. It discards all operations of a retired key
+// together, once it has been reread (register.hpp).
 Sieve register_sieve(const KeptKeys& kept);
-// Discards every old operation, because each read is checked on its own.
+// Returns a history filter for long `bank` runs. It discards every old operation, because each read
+// is checked on its own.
 Sieve bank_sieve();
-// Discards values that were dequeued or whose enqueue failed, and dequeues that returned nothing.
-// Keeps the last enqueued value, and the last dequeue that found the queue empty. With
-// `at_least_once` it also keeps failed enqueues, whose values would otherwise pass for
+// Returns a history filter for long `queue` runs. It discards values that were dequeued or whose
+// enqueue failed, and empty dequeues, but keeps the last enqueued value and the last empty dequeue.
+// With `at_least_once` it also keeps failed enqueues, whose values would otherwise pass for
 // redeliveries.
 Sieve queue_sieve(bool at_least_once);
-// Discards reads, except for the last one and those with an element that it lacks. Keeps every add.
+// Returns a history filter for long `set` runs. It keeps every add, and discards reads except for
+// the last one and those with an element that it lacks.
 Sieve set_sieve();
 
 }  // namespace faultrig

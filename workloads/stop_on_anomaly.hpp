@@ -13,6 +13,8 @@ class StopOnAnomaly final : public RunObserver {
   explicit StopOnAnomaly(Workload& workload) : online_(*workload.online) {}
   RunHooks attach(RunParts& parts) override;
   void on_event(const Event& event) override;
+  // Returns the online checker's violation, if it has found one, as the reason to end the main
+  // phase.
   Stop has_seen_enough() override;
 
  private:

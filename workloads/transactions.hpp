@@ -34,9 +34,11 @@ inline constexpr const char* append_summary =
 inline constexpr const char* txn_summary =
     "transactions that read and write registers (Maelstrom txn-rw-register)";
 
-// These throw UsageError for an option that is unknown or out of range, and for a consistency model
-// that is not an isolation level.
+// Parses the plan's options for the workload `append`, and returns its factory. Throws UsageError
+// for an invalid option, or a consistency model that is not an isolation level.
 WorkloadMaker read_append_workload(const RunPlan& plan);
+// Parses the plan's options for the workload `txn`, and returns its factory. Throws UsageError for
+// an invalid option, or a consistency model that is not an isolation level.
 WorkloadMaker read_txn_workload(const RunPlan& plan);
 
 // Workload `predicate`: transactions that insert rows, delete them, and select them by their value,
@@ -49,7 +51,8 @@ WorkloadMaker read_txn_workload(const RunPlan& plan);
 inline constexpr const char* predicate_summary =
     "transactions that insert and delete rows, and select them by value";
 
-// Throws UsageError for an unknown option, and for a model that is not an isolation level.
+// Parses the plan's options for the workload `predicate`, and returns its factory. Throws
+// UsageError for an unknown option, and for a model that is not an isolation level.
 WorkloadMaker read_predicate_workload(const RunPlan& plan);
 
 }  // namespace faultrig

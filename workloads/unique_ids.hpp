@@ -21,7 +21,8 @@ class UniqueIdsCodec : public ClientCodec {
 inline constexpr const char* unique_ids_summary =
     "ids that must be unique: generate (Maelstrom unique-ids)";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the plan's options for the workload `unique_ids`, and returns its factory. Throws
+// UsageError for an option that is unknown or out of range.
 WorkloadMaker read_unique_ids_workload(const RunPlan& plan);
 
 }  // namespace faultrig

@@ -15,6 +15,7 @@ namespace faultrig {
 inline constexpr const char* watch_summary =
     "write, compact and watch the keys of a store with revisions";
 
+// Parses the plan's options for the workload `watch`, and returns its factory.
 WorkloadMaker read_watch_workload(const RunPlan& plan);
 
 }  // namespace faultrig

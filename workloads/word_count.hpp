@@ -15,6 +15,7 @@ class WordCountCodec final : public ClientCodec {
   bool is_idempotent(const Invocation&) const override { return true; }
 };
 
+// Parses the plan's options for the workload `word_count`, and returns its factory.
 WorkloadMaker read_word_count_workload(const RunPlan& plan);
 
 }  // namespace faultrig

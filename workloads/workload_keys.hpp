@@ -7,12 +7,13 @@
 
 namespace faultrig::declared {
 
-// All options of a built-in workload.
+// Returns the schema of all options of the named built-in workload.
 const Key& workload(std::string_view name);
-// Those among them that every built-in workload has.
+// Returns the schema of the options that every built-in workload has.
 const Key& any_workload();
+// Returns the schema of the options of a workload written in Lua.
 const Key& lua_workload();
-// [[workload.script]]
+// Returns the schema of [[workload.script]], which lists fixed operations.
 const Key& operation_script();
 
 }  // namespace faultrig::declared
