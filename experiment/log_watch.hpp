@@ -52,7 +52,8 @@ class LogWatch final : public RunObserver {
   void set_event_sink(std::function<void(const TraceEvent&)> to) { tell_ = std::move(to); }
   // Processes one line of a node's log.
   void take_line(const NodeName& node, const std::string& line);
-  // Reads the node's log and discards an interrupted line. Call it before the node is restarted.
+  // Reads on in the node's log, and forgets the start of any line that faultrig's own output has
+  // split. Call it before the node is restarted.
   void note_restart(const NodeName& node);
   // Reads what is new in the logs.
   void read_new_lines(Time now);

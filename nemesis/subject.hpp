@@ -56,7 +56,7 @@ class Subject {
 
   // Chooses the fault's targets and parameters without changing the cluster, and fills in the
   // record's `targets` and `detail`. Another call for the same record replaces that choice. Returns
-  // the order with all roles and random choices resolved, which replays the fault exactly.
+  // the order with all roles and random choices resolved, for replays.
   virtual FaultOrder aim(const FaultDescription& fault, const FaultOrder& order,
                          FaultRecord& record) = 0;
   // Returns the nodes and links that the fault makes unavailable. Call it after `aim`.

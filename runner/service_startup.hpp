@@ -27,6 +27,7 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
   ServiceStartup(Cluster& cluster, const TargetManifest& manifest, const RunFolder& folder,
                  std::optional<std::chrono::milliseconds> timeout);
 
+  // Remembers the run's driver and injector, and subscribes to no hook.
   RunHooks attach(RunParts& parts) override;
   // Returns the first replica that is not ready yet, if any.
   std::optional<AwaitedNode> unready_node() override;

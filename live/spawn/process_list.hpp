@@ -15,8 +15,8 @@ struct ProcessCounts {
   int stopped = 0;  // live processes with at least one stopped thread
 };
 
-// `proc` is a descriptor of the namespace's /proc. `is_chosen` filters the processes by PID;
-// without it, all are counted.
+// Counts the live and the stopped processes of a PID namespace, apart from its init. `proc` is a
+// descriptor of its /proc. `is_chosen`, if given, filters the processes by PID.
 ProcessCounts count_processes(int proc,
                               const std::function<bool(const std::string&)>& is_chosen = nullptr);
 
