@@ -146,8 +146,9 @@ void print_tally(const Tally& tally) {
   if (!tally.unknown_folders.empty()) print_row("", "see " + first_few(tally.unknown_folders));
   if (tally.unknown_variants == tally.suspicious_variants) return;
   print_row(tally.unknowns.empty() ? "unknown" : "",
-            fmt::format("{:>6} x a varied run had no verdict, which does not affect the result",
-                        tally.unknown_variants - tally.suspicious_variants));
+            fmt::format("{:>6} x a varied run had no verdict{}",
+                        tally.unknown_variants - tally.suspicious_variants,
+                        tally.unconfirmed.empty() ? ", which does not affect the result" : ""));
 }
 
 Validity final_validity(const Runner& runner, const Tally& tally) {

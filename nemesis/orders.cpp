@@ -27,7 +27,9 @@ std::vector<std::string> read_targets(const FaultDescription& fault, const Optio
                                                                           : "all";
   for (const std::string& target : options.texts("targets", {})) {
     const std::vector<std::string> replicas = replicas_among(scene.nodes, target);
-    if (!replicas.empty() && scene.spared.contains(replicas.front())) {
+    // The targets of `partition-cut` only label its links, and a stored plan may name any node.
+    if (fault.isolation != Isolation::as_listed && !replicas.empty() &&
+        scene.spared.contains(replicas.front())) {
       throw options.error("targets", fmt::format("`{}` is spared from faults", target),
                           "remove `faults = false` from its service, or choose another target");
     }
