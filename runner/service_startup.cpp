@@ -47,7 +47,11 @@ ServiceStartup::ServiceStartup(Cluster& cluster, const TargetManifest& manifest,
 RunHooks ServiceStartup::attach(RunParts& parts) {
   driver_ = &parts.driver;
   injector_ = &parts.injector;
-  return {};
+  return {.on_progress = true};
+}
+
+void ServiceStartup::on_progress(const RunProgress& progress) {
+  is_starting_ = progress.phase == RunPhase::starting;
 }
 
 std::optional<AwaitedNode> ServiceStartup::unready_node() {
@@ -68,7 +72,8 @@ NodeStatus ServiceStartup::status(const NodeName& node) {
   if (replica.deadline && !replica.is_finished_job) {
     NodeStatus status = ForwardingCluster::status(node);
     replica.is_finished_job = status.how == "exit 0" && may_be_job(replica);
-    if (!replica.is_finished_job) return status;
+    const bool is_hidden = status.how == "exit 0" && awaits_supervisor(replica);
+    if (!replica.is_finished_job && !is_hidden) return status;
   }
   return {NodeState::running, ""};
 }
@@ -80,6 +85,10 @@ bool ServiceStartup::may_be_job(const Replica& replica) const {
   if (!service.node.failures.restarts) return true;
   if (injector_ != nullptr && !injector_->records().empty()) return false;
   return has_dependents(service);
+}
+
+bool ServiceStartup::awaits_supervisor(const Replica& replica) const {
+  return is_starting_ && !replica.service->node.ready_when_port_accepts && !replica.awaited_line;
 }
 
 // Others start when it has finished, or else when its time to get ready is up: it may be no job.

@@ -27,8 +27,10 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
   ServiceStartup(Cluster& cluster, const TargetManifest& manifest, const RunFolder& folder,
                  std::optional<std::chrono::milliseconds> timeout);
 
-  // Remembers the run's driver and injector, and subscribes to no hook.
+  // Remembers the run's driver and injector, and subscribes to its phases.
   RunHooks attach(RunParts& parts) override;
+  // Notes whether the run is still starting.
+  void on_progress(const RunProgress& progress) override;
   // Returns the first replica that is not ready yet, if any.
   std::optional<AwaitedNode> unready_node() override;
 
@@ -70,10 +72,13 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
   bool may_be_job(const Replica& replica) const;
   // Whether it is a one-shot job that has dependents, and no sign of readiness other than its exit.
   bool is_awaited_job(const Replica& replica) const;
+  // Whether an exit with status 0 must stay hidden until the run has started and can restart it.
+  bool awaits_supervisor(const Replica& replica) const;
   bool has_dependents(const Service& service) const;
 
   const RunFolder& folder_;
   std::optional<std::chrono::milliseconds> timeout_;
+  bool is_starting_ = true;
   Driver* driver_ = nullptr;
   const FaultInjector* injector_ = nullptr;
   std::vector<Replica> replicas_;
