@@ -15,7 +15,9 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/promises.hpp"
 #include "experiment/suspicion.hpp"
+#include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/clock_speed.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "harness/run/setup_check.hpp"
 #include "reports/words.hpp"
 #include "runner/backend.hpp"
@@ -108,6 +110,20 @@ void downgrade_checks(std::vector<Verdict>& verdicts, const std::vector<Finding>
 void mark_run_unknown(Trial& trial) {
   trial.result.validity = trial.run.judgement.validity = Validity::unknown;
   trial.result.exit_code = exit_code_of(Validity::unknown, trial.run.record);
+}
+
+Value::List links_between_services(const TargetManifest& manifest, const RunRecord& record) {
+  const auto has_run = [&](const std::string& service) {
+    return std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
+      return !replicas_among({node.name}, service).empty();
+    });
+  };
+  Value::List links;
+  for (const std::string& text : service_links(manifest)) {
+    const std::optional<Link> link = link_from(text);
+    if (link && has_run(link->from) && has_run(link->to)) links.emplace_back(text);
+  }
+  return links;
 }
 
 // Makes one control run, and throws what the runner throws. `purpose` completes "a control run
@@ -340,7 +356,8 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
     }
     return control;
   };
-  MaskedLosses found = masked_losses_.check(trial, plain, make);
+  MaskedLosses found = masked_losses_.check(
+      trial, plain, links_between_services(runner_.experiment().manifest, record), make);
   if (found.reason.empty()) return {};
   // The end of a budget says nothing about the system, whereas Ctrl-C leaves the check undone.
   const bool is_out_of_time = cancellation_.is_requested() && !cancellation_.is_by_signal();

@@ -57,21 +57,22 @@ bool has_unaccounted_elements(const History& history) {
   return missing.size() >= min_unknown_outcomes;
 }
 
-std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& plain) {
+std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& plain,
+                                           const Value::List& links) {
   RunPlan plan = plain;
   plan.duration = std::min(plan.duration, short_control_length);
   plan.keep_last = {};
   plan.fault_script.clear();
   std::vector<LossControl> controls = {{no_faults_kind, plan}};
 
-  // Lost replies make a service repeat an update, but leave few outcomes unknown.
-  const auto loses_replies = [](const Options& step) {
-    return step.text("fault", "") == "link-lost-reply";
+  // Lost replies between services make one repeat an update, but leave few outcomes unknown.
+  const auto is_link_fault = [](const Options& step) {
+    return step.text("fault", "").starts_with("link-");
   };
-  if (std::ranges::any_of(plain.fault_script, loses_replies) &&
-      !std::ranges::all_of(plain.fault_script, loses_replies)) {
+  if (!links.empty() && std::ranges::any_of(plain.fault_script, is_link_fault)) {
     Options& step = plan.fault_script.emplace_back("", "nemesis.script");
     step.set("fault", "link-lost-reply");
+    step.set("links", links);
     step.set("at_ms", plan.duration.count() / 4);
     step.set("for_ms", plan.duration.count() * 3 / 4);
     controls.push_back({lost_replies_kind, plan});
@@ -120,7 +121,7 @@ bool MaskedLossControls::take_turn(const std::string& workload, std::string_view
 }
 
 MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
-                                       const MakeRun& make) {
+                                       const Value::List& links, const MakeRun& make) {
   const RunPlan& plan = trial.run.record.plan;
   if (trial.run.record.faults.empty()) {  // it serves as that control run itself
     take_turn(plan.workload, no_faults_kind, 1);
@@ -133,7 +134,7 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
   const std::string updates =
       counted(unknown, plan.workload == "queue" ? "dequeue" : "update") + " with unknown outcomes";
   MaskedLosses warning;
-  for (const auto& [kind, control, max_runs] : loss_controls_for(trial, plain)) {
+  for (const auto& [kind, control, max_runs] : loss_controls_for(trial, plain, links)) {
     if (!take_turn(plan.workload, kind, max_runs)) continue;
     Trial run = make(control, kind);
     if (run.result.validity == Validity::invalid) {

@@ -29,8 +29,10 @@ class MaskedLossControls {
   using MakeRun = std::function<Trial(RunPlan, std::string_view kind)>;
 
   // Makes the control runs that `trial` calls for, up to the first that fails. `plain` is its plan
-  // without instruments, with its faults as a script.
-  MaskedLosses check(const Trial& trial, const RunPlan& plain, const MakeRun& make);
+  // without instruments, with its faults as a script. `links` are those between its services, such
+  // as "api -> db".
+  MaskedLosses check(const Trial& trial, const RunPlan& plain, const Value::List& links,
+                     const MakeRun& make);
 
  private:
   // Counts a run of this kind, and returns whether it is one of the first `max_runs`.

@@ -19,7 +19,7 @@ MaskedLosses check_with_control(const Trial& control) {
   trial.result.operations["add"].ok = 100;
   trial.result.operations["add"].info = 5;
   MaskedLossControls controls;
-  return controls.check(trial, plan, [&](const RunPlan&, std::string_view) { return control; });
+  return controls.check(trial, plan, {}, [&](const RunPlan&, std::string_view) { return control; });
 }
 
 TEST(MaskedLossControls, only_a_finished_control_run_removes_the_doubt) {
