@@ -36,6 +36,16 @@ bool is_claim_to_lead(const std::string& line, const NodeName& node) {
   return claim.matches_line(line) || line.find(node + " is ") != line.npos;
 }
 
+// Returns the ID or address in "peer 8e9e became leader"; "" if there is none, or it is `node`.
+std::string named_winner(const std::string& line, const NodeName& node) {
+  static const LogExpression winner(
+      R"((?:\b(?:[Pp]eer|[Nn]ode|[Mm]ember|[Ss]erver|[Rr]eplica) |\d+\.\d+\.\d+\.))"
+      R"((?<name>\S*\d\S*) (?:is|bec[ao]m\w+|was|won|has|elected) )");
+  const Value fields = winner.fields_in(line).value_or(Value::map({}));
+  const Value* const name = fields.find("name");
+  return name == nullptr || *name == Value(node) ? "" : name->to_string();
+}
+
 }  // namespace
 
 bool is_about_other_leader(const std::string& line, const NodeName& node,
@@ -111,7 +121,14 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
   // Two nodes that win an election log the same kind of line.
   const bool are_alike = line_signature(first.line) == line_signature(claim.line);
   for (const Claim* one : {&first, &claim}) {
-    if (is_about_other_role(one->line) || (!are_alike && !is_claim_to_lead(one->line, one->node)) ||
+    // Two winners would each name themselves, or neither would.
+    const Claim& other = one == &first ? claim : first;
+    const std::string winner = named_winner(one->line, one->node);
+    const std::string other_winner = named_winner(other.line, other.node);
+    const bool is_hearsay =
+        !winner.empty() && (other_winner.empty() ? !are_alike : winner == other_winner);
+    if (is_hearsay || is_about_other_role(one->line) ||
+        (!are_alike && !is_claim_to_lead(one->line, one->node)) ||
         (is_first_term && is_about_other_leader(one->line, one->node, nodes_))) {
       claim_of_follower_ = *one;
       return;

@@ -33,7 +33,7 @@ class ElectionWatch final : public RunObserver {
   // Returns a reason to end the main phase once two nodes have led in the same term.
   Stop has_seen_enough() override;
   // Adds any violation by two leaders in one term to the record, or else why leaders could not be
-  // checked. Call this after the other observers, which may have reported the same violation.
+  // checked. It does not repeat a violation that another observer has reported.
   void note_in(RunRecord& record) override;
 
  private:

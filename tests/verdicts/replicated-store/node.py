@@ -20,6 +20,10 @@ if mode == "candidates":
     print("entering candidate state at term 2", flush=True)
 if mode == "steps-down":
     print("became leader at term 6" if node == "n1" else "no longer leader at term 6", flush=True)
+if mode == "hears-of-winner":
+    print("peer 8e9e " * (node != "n1") + "became leader at term 7", flush=True)
+if mode == "names-itself":
+    print(f"member 8e9{node[1]} became leader at term 7", flush=True)
 if mode == "ranges":
     for index in range(1, 41, 1 if node == "n1" else 40):
         print("applied index", index if node == "n1" else "1 to 40", flush=True)
