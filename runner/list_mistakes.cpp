@@ -33,11 +33,16 @@ const Value& element_in(const Value& entry) {
 
 std::string explain_by_element_type(std::span<const Operation> operations) {
   const Value* example = nullptr;
-  for (const Operation& read : operations) {
-    if (!lists_elements(read)) continue;
-    for (const Value& entry : read.output.as_list()) {
-      example = &element_in(entry);
-      if (!example->is_map() && unquoted_integer(*example) == *example) return "";
+  const auto has_other_type = [&](const Value& entry) {
+    example = &element_in(entry);
+    return example->is_map() || unquoted_integer(*example) != *example;
+  };
+  for (const Operation& one : operations) {
+    if ((one.f == "write" || one.f == "enqueue") && !one.input.is_integer()) return "";
+    if (lists_elements(one) && one.f != "cas") {
+      if (!std::ranges::all_of(one.output.as_list(), has_other_type)) return "";
+    } else if ((one.f == "read" || one.f == "dequeue") && !one.output.is_nil()) {
+      if (!has_other_type(one.output)) return "";
     }
   }
   if (example == nullptr) return "";
@@ -98,20 +103,21 @@ std::string explain_by_cart_pages(std::span<const Operation> operations) {
 void doubt_list_mistakes(JudgedRun& run) {
   const RunRecord& record = run.record;
   const std::string& workload = record.plan.workload;
-  if (workload != "set" && workload != "cart" && workload != "kafka") return;
+  const bool reads_lists = workload == "set" || workload == "cart" || workload == "kafka";
+  if (!reads_lists && workload != "register" && workload != "queue") return;
   const bool has_other_anomaly =
       std::ranges::any_of(run.judgement.verdicts, [&](const Verdict& one) {
         return one.validity == Validity::invalid && !one.checker.starts_with(workload) &&
-               !is_promise(one.checker);
+               !is_promise(one.checker) && one.checker != "total-queue";
       });
   if (has_other_anomaly || record.dropped || !record.plan.workload_script.empty()) return;
   const auto operations = run.history.operations();
   std::string explanation = explain_by_element_type(operations);
-  if (explanation.empty()) {
+  if (explanation.empty() && reads_lists) {
     explanation = explain_by_old_elements(
         operations, record.faults.empty() ? Time::max() : record.faults.front().started);
   }
-  if (explanation.empty()) explanation = explain_by_cart_pages(operations);
+  if (explanation.empty() && reads_lists) explanation = explain_by_cart_pages(operations);
   if (!explanation.empty())
     downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);
 }

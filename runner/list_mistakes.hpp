@@ -8,7 +8,8 @@
 namespace faultrig {
 
 // Makes an invalid run of `set`, `cart` or `kafka` unknown if a mistake in the setup may explain
-// it: old data, numbers that come back as strings or objects, or a paginated cart.
+// it: old data, numbers that come back as strings or objects, or a paginated cart. The second also
+// applies to `register` and `queue`.
 void doubt_list_mistakes(JudgedRun& run);
 
 }  // namespace faultrig

@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# A client program that changes the type of every value is not the system's bug.
+require python3
+run() { expect_exit "$1" faultrig run ./target.toml --faults none --clients 1 --duration 1s --rate 80 --seed 1 --set "target.form=$2"; }
+run 0 numbers
+run 1 wrong
+for form in strings objects; do
+  run 2 $form
+  expect_output "got back only $form"
+done
