@@ -14,7 +14,9 @@ void LockHandovers::on_event(const Event& event) {
   ++requests_;
   Lock& lock = locks_[event.key.value_or(Value())];
   if (event.f == "release") {
-    if (event.type == EventType::ok) lock.holders.erase(owner_);
+    if (event.type == EventType::ok || denies_ownership(event.error.value_or(""))) {
+      lock.holders.erase(owner_);
+    }
     return;
   }
   const bool was_held_by_other = !lock.last_holder.is_nil() && lock.last_holder != owner_;
@@ -38,8 +40,8 @@ std::string LockHandovers::problem() const {
   constexpr int min_refusals = 10;
   if (has_changed_owner_ || refusals_of_released_ < min_refusals) return "";
   return fmt::format(
-      "No lock passed to another owner: {} acquires were declined after the holder had released "
-      "the lock. Check the method, the path and the fields of `client.release`.",
+      "No lock passed to another owner: {} acquires were declined after the holder's release. "
+      "Check the method, the path and the fields of `client.release`.",
       refusals_of_released_);
 }
 

@@ -505,6 +505,8 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     if (judgement.validity != Validity::invalid) {
       doubt_skipped_elements(history.operations(), record, service);
     }
+    doubt_declined_transfers(history.operations(), record, service);
+    doubt_stuck_keys(history.operations(), record, service);
     doubt_stuck_locks(history.operations(), record, service);
     doubt_ignored_updates(history.operations(), record, service);
     doubt_outage_on_busy_host(record, service);

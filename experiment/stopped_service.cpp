@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/invariants/transfers.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/client.hpp"
 #include "harness/run/service.hpp"
@@ -34,6 +35,15 @@ bool is_broken_update(const Operation& update) {
   const int status = http_status_in(error);
   return transport_failure_of(error) || (status >= 500 && status != insufficient_storage) ||
          (status == 0 && update.outcome == Outcome::info);
+}
+
+// Whether a fault may have made a part of the data unavailable at that time.
+bool may_lack_shard(const RunRecord& record, Time at) {
+  return record.nodes.size() > 1 &&
+         std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+           return fault.family != "clock" && fault.started <= at &&
+                  at <= fault.ended.value_or(Time::max());
+         });
 }
 
 }  // namespace
@@ -151,6 +161,71 @@ void doubt_declined_cas(std::span<const Operation> operations, const RunRecord& 
                         seconds(*last_success), declined));
 }
 
+void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& record,
+                      Verdict& verdict) {
+  if (!is_users_random_load(record) || !record.main_ended) return;
+  struct Errors {
+    std::vector<const Operation*> updates;  // since the key was last served
+    int successes_at_last = 0;
+  };
+  std::map<Value, Errors> errors;
+  int successes = 0;
+  for (const Operation& update : operations) {
+    if (!update.key || !role_of(update.f).changes || update.f == "release") continue;
+    const std::string error = update.error.value_or("");
+    if (update.outcome == Outcome::ok) ++successes;
+    if (update.outcome == Outcome::ok || (update.f == "acquire" && is_lock_refusal(error))) {
+      errors.erase(*update.key);
+    } else if (http_status_in(error) == 500 && !may_lack_shard(record, update.invoke_time)) {
+      Errors& key = errors[*update.key];
+      if (std::exchange(key.successes_at_last, successes) < successes)
+        key.updates.push_back(&update);
+    }
+  }
+  for (const auto& [key, of_key] : errors) {
+    if (of_key.updates.size() < min_failed_updates) continue;
+    const Operation &first = *of_key.updates.front(), &last = *of_key.updates.back();
+    // The load may have moved on to other keys before this one could recover.
+    const bool is_retired = last.invoke_time + min_time_stuck < *record.main_ended;
+    if (last.invoke_time - first.invoke_time < (is_retired ? 5 : 1) * min_time_stuck) continue;
+    const bool is_lock = last.f == "acquire";
+    return add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
+                     fmt::format("unlike other {0}s, {0} {1} could not be {2} after {3}: {4}",
+                                 is_lock ? "lock" : "key", printable(key.to_string()),
+                                 is_lock ? "acquired" : "updated", seconds(first.invoke_time),
+                                 printable(error_for_users(last.error.value_or("")))));
+  }
+}
+
+void doubt_declined_transfers(std::span<const Operation> operations, const RunRecord& record,
+                              Verdict& verdict) {
+  constexpr int min_declined = 40;
+  if (!is_users_random_load(record) || record.plan.workload != "bank") return;
+  const Operation *last_success = nullptr, *last_read = nullptr, *last_declined = nullptr;
+  int declined = 0;  // since the last success, although the money was there
+  for (const Operation& one : operations) {
+    if (one.outcome == Outcome::ok) {
+      (one.f == "transfer" ? last_success : last_read) = &one;
+      if (one.f == "transfer") declined = 0;
+    } else if (one.f == "transfer" && last_read != nullptr &&
+               is_declined_transfer(one.outcome, one.error) &&
+               !may_lack_shard(record, one.invoke_time) &&
+               last_read->output.integer_or(one.input.field_or_nil("from").to_string(), 0) >=
+                   one.input.integer_or("amount", 0)) {
+      ++declined;
+      last_declined = &one;
+    }
+  }
+  if (last_success == nullptr || declined < min_declined) return;
+  const Time from = last_success->invoke_time;
+  const Duration silence = last_declined->invoke_time - from;
+  if (silence < std::max<Duration>(min_time_stuck, record.plan.duration / 4)) return;
+  add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
+            fmt::format("no transfer succeeded after {}, although the money was there for {} of "
+                        "them; the last ended with {}",
+                        seconds(from), declined, printable(last_declined->error.value_or(""))));
+}
+
 void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
                        Verdict& verdict) {
   if (!is_users_random_load(record) || record.plan.workload != "lock") return;
@@ -158,28 +233,19 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
     std::set<Value> possible_holders;
     bool was_granted = false;
     Time free_since{}, last_refusal{};
-    std::size_t refusals = 0;              // since then
-    std::vector<const Operation*> errors;  // its last acquires, while other locks were granted
+    std::size_t refusals = 0;  // since then
   };
   std::map<Value, Lock> locks;
-  int grants = 0;
-  std::map<Value, int> grants_at_error;  // by lock
   for (const Operation& operation : operations) {
     Lock& lock = locks[operation.key.value_or(Value())];
     const std::string error = operation.error.value_or("");
     const bool is_declined = is_lock_refusal(error);
-    if (operation.f == "acquire" && (operation.outcome == Outcome::ok || is_declined)) {
-      lock.errors.clear();
-      if (!is_declined) ++grants;
-    } else if (operation.f == "acquire" && http_status_in(error) == 500 &&
-               std::exchange(grants_at_error[operation.key.value_or(Value())], grants) < grants) {
-      lock.errors.push_back(&operation);
-    }
     if (operation.f == "acquire" && operation.outcome != Outcome::fail) {
       lock.possible_holders.insert(operation.input);
       lock.was_granted = lock.was_granted || operation.outcome == Outcome::ok;
       lock.refusals = 0;
-    } else if (operation.f == "release" && (operation.outcome == Outcome::ok || is_declined)) {
+    } else if (operation.f == "release" &&
+               (operation.outcome == Outcome::ok || denies_ownership(error))) {
       if (lock.possible_holders.erase(operation.input) > 0) lock.free_since = operation.invoke_time;
     } else if (is_declined && lock.possible_holders.empty()) {
       ++lock.refusals;
@@ -187,14 +253,6 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
     }
   }
   for (const auto& [key, lock] : locks) {
-    if (lock.errors.size() >= min_failed_updates &&
-        lock.errors.back()->invoke_time - lock.errors.front()->invoke_time >= min_time_stuck) {
-      return add_doubt(
-          verdict, {UnknownCause::undecided, possible_anomaly},
-          fmt::format("unlike other locks, lock {} could not be acquired after {}: {}",
-                      printable(key.to_string()), seconds(lock.errors.front()->invoke_time),
-                      printable(lock.errors.back()->error.value_or(""))));
-    }
     if (!lock.was_granted || lock.refusals < min_refused_acquires ||
         lock.last_refusal - lock.free_since < min_time_stuck) {
       continue;

@@ -20,6 +20,16 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
 void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord& record,
                           Verdict& verdict);
 
+// Makes the verdict unknown if the updates of one key or lock keep getting status 500, while those
+// of others succeed.
+void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& record,
+                      Verdict& verdict);
+
+// Makes the verdict unknown if a bank ends by declining every transfer, although the money is
+// there.
+void doubt_declined_transfers(std::span<const Operation> operations, const RunRecord& record,
+                              Verdict& verdict);
+
 // Makes the verdict unknown if a lock was refused until the end, although every client had released
 // it.
 void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,

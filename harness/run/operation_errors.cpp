@@ -68,4 +68,8 @@ bool is_lock_refusal(std::string_view error) {
   return error_prefix(error) == "precondition-failed" || http_status_in(error) == status_locked;
 }
 
+bool denies_ownership(std::string_view error) {
+  return is_lock_refusal(error) || http_status_in(error) == 403 || http_status_in(error) == 404;
+}
+
 }  // namespace faultrig

@@ -33,5 +33,7 @@ std::string_view error_for_users(std::string_view error);
 int http_status_in(std::string_view error);
 // Returns whether this error of an acquire or a release means that another owner has the lock.
 bool is_lock_refusal(std::string_view error);
+// Returns whether this error of a release means that the client does not hold the lock.
+bool denies_ownership(std::string_view error);
 
 }  // namespace faultrig

@@ -121,6 +121,7 @@ std::string advice_on_error(const std::string& error, const std::string& operati
     return "Check the field that holds {element} in `client.add`, and the one that is read.";
   }
   if (says("with a token")) return "Set `client.acquire_answer` to a whole number that increases.";
+  if (says("lacks RETURNING")) return "Have the statement return the value.";
   if (says("expected one row")) return "Select the column itself, without an aggregate.";
   if (says("row IDs")) {
     return "Have `client.read` and `client.answer` return the column or field that holds "
@@ -424,9 +425,10 @@ void SetupCheck::reject_request(const Rejections& rejections) {
   const bool is_http = client_.text("protocol", "") == "http" && !client_.has("command");
   const std::string text = is_http ? client_.text(last.f, "") : "";
   std::string advice = advice_on_error(error, last.f, is_http);
+  const bool goes_to_service = text.find(':') < text.find(' ');  // as in "db: SELECT ..."
   constexpr std::string_view general_key = "client.answer";
   if (const std::size_t at = advice.find(general_key);
-      at != advice.npos && client_.has(last.f + "_answer")) {
+      at != advice.npos && (client_.has(last.f + "_answer") || goes_to_service)) {
     advice.replace(at, general_key.size(), fmt::format("client.{}_answer", last.f));
   }
   if (folder_ != nullptr && http_status_in(error) / 100 == 5) {

@@ -91,6 +91,27 @@ void expect_unquoted(const std::string& sql, const std::vector<std::string>& nam
   }
 }
 
+// Whether the text is one INSERT, UPDATE or DELETE, whose row count shows all that it did.
+bool is_single_write(const std::string& sql) {
+  const std::string text = strings::lower_case(strings::trim(sql, " \t\r\n;"));
+  return !strings::contains(text, ";") &&
+         (text.starts_with("insert") || text.starts_with("update") || text.starts_with("delete"));
+}
+
+// Whether a Redis reply says that the command's condition was not met.
+bool is_redis_refusal(const std::vector<std::string>& words, const std::string& type,
+                      const Value& reply) {
+  const auto has = [&](std::string_view option) {
+    return std::ranges::any_of(
+        words, [&](const std::string& word) { return strings::lower_case(word) == option; });
+  };
+  if (type == "acquire") return reply.is_nil();
+  if (type != "write" && type != "cas") return false;
+  if (has("set")) return reply.is_nil() && !has("get");
+  const bool is_script = has("eval") || has("evalsha") || has("fcall");
+  return reply == Value(0) && (has("setnx") || has("hsetnx") || (type == "cas" && is_script));
+}
+
 // A read returns the first column, or its first row if the workload expects one value.
 void translate_to_sql(const std::string& text, const ClientSettings& settings,
                       const std::string& type, SqlDialect dialect, ServiceRoute& route) {
@@ -109,12 +130,22 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   const bool may_aggregate =
       is_list && !settings.options.has(type + "_answer") &&
       strings::contains_any(strings::lower_case(text), {"agg(", "group_concat(", "array("});
-  route.decode = [type, is_list, may_aggregate,
+  route.decode = [type, is_list, may_aggregate, is_write = is_single_write(text),
                   picker = answer_picker(settings, type)](const Value& answer) {
-    if (!returns_value(type) && answer.integer_or("changed", 0) == 0) {
+    const bool has_changed = answer.integer_or("changed", 0) > 0;
+    const Value fields = value_at_json_path(answer, "rows.*.0").value_or(Value::list({}));
+    if (is_write && fields.as_list().empty()) {
+      if (!has_changed && (type == "acquire" || type == "release" || type == "cas")) {
+        return error_response_body(ErrorCode::precondition_failed, "the statement changed no row");
+      }
+      if (has_changed && returns_value(type)) {
+        return error_response_body(ErrorCode::crash,
+                                   "expected one row, but the statement lacks RETURNING");
+      }
+    }
+    if (!returns_value(type) && !has_changed) {
       return error_response_body(ErrorCode::crash, "the statement reported no changed row");
     }
-    const Value fields = value_at_json_path(answer, "rows.*.0").value_or(Value::list({}));
     if (may_aggregate && fields.as_list().size() == 1) {
       const Value& all = fields.as_list().front();
       if (all.is_nil() || all.is_list()) {
@@ -146,7 +177,11 @@ void translate_to_redis(const std::string& text, const ClientSettings& settings,
     return Value::map({{"type", type}, {"redis", std::move(command)}});
   };
   route.encode(Value());  // refuses unknown placeholders
-  route.decode = [picker = answer_picker(settings, type)](const Value& answer) {
+  route.decode = [words, type, picker = answer_picker(settings, type)](const Value& answer) {
+    if (is_redis_refusal(words, type, answer.field_or_nil("value"))) {
+      return error_response_body(ErrorCode::precondition_failed,
+                                 "the command's condition was not met");
+    }
     return picker(answer.field_or_nil("value"));
   };
 }

@@ -214,7 +214,9 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
     });
     chapter.steps.insert(later, read_step(shown, element));
     if (const FaultRecord* const kill = fault_during(record, "kill", period)) {
-      chapter.steps.push_back({fmt::format("Then {} (fault #{}).", fault_clause(*kill), kill->id)});
+      const bool is_last = request.attempts.back().invoke_time <= kill->started;
+      chapter.steps.push_back({fmt::format("{} {} (fault #{}).", is_last ? "Then" : "Meanwhile,",
+                                           fault_clause(*kill), kill->id)});
       chapter.likely_cause = fmt::format(
           "The request had taken effect, and was gone after {} restarted. Check that it is stored "
           "durably. If that service is only a fake, spare it with `faults = false`.",

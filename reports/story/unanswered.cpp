@@ -166,6 +166,12 @@ std::string describe_total_failure(std::span<const Operation> operations) {
     const bool was_always_closed = std::ranges::all_of(operations, [](const Operation& operation) {
       return code_of(operation) == word_of(TransportFailure::broken);
     });
+    // A server may have rejected what the client sends to prepare a connection.
+    const std::string error = operations.back().error.value_or("");
+    if (const std::size_t at = error.find("ERROR"); at != std::string::npos) {
+      return "No request could be sent, because the server responded: " +
+             shown(error.substr(at, error.find('\n', at) - at));
+    }
     return "No request was answered: " + counts_of(unanswered) +
            (was_always_closed ? "; check `client.protocol` and the port with faultrig try" : "");
   }

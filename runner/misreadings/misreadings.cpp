@@ -43,7 +43,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
         explain_by_batches,          explain_by_time_window,    explain_by_unordered_rows,
         explain_by_refusals,         explain_by_error_codes,    explain_by_current_state,
         explain_by_fallback_page,    explain_by_missing_owner,  explain_by_swapped_accounts,
-        explain_by_row_order,        explain_by_other_payload}) {
+        explain_by_row_order,        explain_by_other_payload,  explain_by_misdirected_releases}) {
     const std::string explanation = explain(invalid);
     if (explanation.empty()) continue;
     return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);

@@ -112,6 +112,8 @@ std::string explain_by_batches(const InvalidRun& run);
 std::string explain_by_unordered_rows(const InvalidRun& run);
 // Returns advice if the acquire or the release of a lock does not send {owner}, and otherwise "".
 std::string explain_by_missing_owner(const InvalidRun& run);
+// Returns an explanation if most holders could not release their locks, which then stayed taken.
+std::string explain_by_misdirected_releases(const InvalidRun& run);
 // Returns advice if a bank's anomaly disappears when each transfer's `from` and `to` are swapped,
 // and otherwise "".
 std::string explain_by_swapped_accounts(const InvalidRun& run);

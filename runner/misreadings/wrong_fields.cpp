@@ -9,6 +9,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
+#include "harness/run/operation_errors.hpp"
 #include "runner/misreadings/responses.hpp"
 #include "workloads/application_replies.hpp"
 #include "workloads/existing_data.hpp"
@@ -387,6 +388,14 @@ std::string explain_by_time_window(const InvalidRun& run) {
         std::set(rows.as_list().begin(), rows.as_list().end()).size() < rows.as_list().size();
     if (has_duplicates && run.record().plan.workload != "delivery") return "";
   }
+  const std::string query = strings::lower_case(run.client().text("read", ""));
+  const std::size_t filter = std::min(query.find("where"), query.size());
+  if (run.record().plan.workload != "counter" &&
+      strings::contains_any(query.substr(filter),
+                            {"interval ", "interval(", "now() -", "now()-"})) {
+    return "`client.read` selects rows by their age, so the missing ones may still be there; have "
+           "it return all rows";
+  }
   std::map<Value, Time> sent;
   for (const SuccessResponse& add : responses.at("add")) {
     sent.try_emplace(run.operation_of(add).input, run.operation_of(add).invoke_time);
@@ -420,6 +429,40 @@ std::string explain_by_unordered_rows(const InvalidRun& run) {
     return "";
   }
   return "`client.read` has no ORDER BY, so the balances may belong to other accounts";
+}
+
+std::string explain_by_misdirected_releases(const InvalidRun& run) {
+  constexpr int min_refusals = 10;
+  if (run.record().plan.workload != "lock") return "";
+  struct Lock {
+    std::optional<Value> holder;  // until its first release
+    std::string rejection;        // of that release
+    int refusals = 0;             // of acquires since then
+  };
+  std::map<std::optional<Value>, Lock> locks;
+  int accepted = 0, stuck = 0;
+  std::string example;
+  for (const Operation& one : run.copy_of_operations()) {
+    Lock& lock = locks[one.key];
+    const std::string error = one.error.value_or("");
+    if (one.f == "acquire" && one.outcome != Outcome::fail) {
+      lock = {};
+      if (one.outcome == Outcome::ok) lock.holder = one.input;
+    } else if (one.f == "release" && lock.holder == one.input) {
+      lock.holder.reset();
+      if (one.outcome == Outcome::ok) ++accepted;
+      if (denies_ownership(error)) lock.rejection = error;
+    } else if (one.f == "acquire" && !lock.rejection.empty() && is_lock_refusal(error) &&
+               ++lock.refusals == min_refusals) {
+      ++stuck;
+      example = lock.rejection;
+    }
+  }
+  if (stuck < 2 || stuck < accepted) return "";
+  return fmt::format(
+      "{} times, a lock stayed taken after its holder's release was rejected ({}); check {{key}} "
+      "and {{owner}} in `client.release`",
+      stuck, shown(example));
 }
 
 std::string explain_by_missing_owner(const InvalidRun& run) {

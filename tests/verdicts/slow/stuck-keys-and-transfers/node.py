@@ -1,0 +1,42 @@
+"""Registers, a bank and locks. In the mode `stuck`, key 1 and all transfers stop working."""
+import itertools
+import sys
+import threading
+
+from json_http import serve
+
+lock, requests, values, owners = threading.Lock(), itertools.count(1), {}, {}
+balances = [13] * 4 + [12] * 4
+releases = itertools.count(1)
+last_broken = {"stuck": 10**9, "recovers": 200, "plain": 0}[sys.argv[1]]
+
+
+def route(method, path, body):
+    _, kind, *words = path.split("/")
+    with lock:
+        is_broken = 60 < (number := next(requests)) < last_broken
+        if kind == "keys":
+            if method == "PUT" and is_broken and words[0] == "1":
+                return 500, "the row is locked"
+            if method == "PUT":
+                values[words[0]] = body
+            return 200, values.get(words[0])
+        if kind == "take":
+            if words[0] in owners:
+                return 409, None
+            owners[words[0]] = words[1]
+            return 200, number
+        if kind == "free":
+            return (200, owners.pop(words[0])) if owners.get(words[0]) == words[1] else (403, None)
+        if kind == "stray":  # what a misdirected release does: it seldom frees a lock, by accident
+            return (200, owners.clear()) if next(releases) % 20 == 0 else (403, None)
+        if kind == "transfer":
+            source, target, amount = map(int, words)
+            if is_broken or balances[source] < amount:
+                return 409, "declined"
+            balances[source] -= amount
+            balances[target] += amount
+        return 200, list(balances)
+
+
+serve(route)

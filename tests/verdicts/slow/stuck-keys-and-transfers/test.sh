@@ -1,0 +1,17 @@
+# shellcheck shell=bash
+# One key or all transfers stop working for good, or for a while. A release has a wrong path.
+require python3
+run=(faultrig run ./target.toml --faults none --duration 5s --rate 80 --seed 1)
+bank=(-w bank --set 'client.read=GET /balances')
+expect_exit 2 "${run[@]}" --set target.mode=stuck
+expect_output 'key 1 could not be updated'
+expect_exit 0 "${run[@]}" --set target.mode=recovers
+expect_exit 2 "${run[@]}" "${bank[@]}" --set target.mode=stuck
+expect_output 'although the money was there'
+expect_exit 0 "${run[@]}" "${bank[@]}" --set target.mode=recovers
+expect_exit 0 "${run[@]}" -w lock
+expect_exit 0 faultrig try ./target.toml -w lock
+expect_exit 2 "${run[@]}" -w lock --set 'client.release=POST /free/{owner}/{key}'
+expect_output 'stayed taken'
+expect_exit 2 "${run[@]}" -w lock --set 'client.release=POST /stray/{key}/{owner}'
+expect_output "stayed taken after its holder's release was rejected"
