@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "harness/run/operation_errors.hpp"
 
 namespace faultrig {
@@ -27,20 +29,20 @@ void LockHandovers::on_event(const Event& event) {
   }
   lock.holders.insert(owner_);
   if (event.type != EventType::ok) return;
-  has_changed_owner_ = has_changed_owner_ || was_held_by_other;
+  if (was_held_by_other) ++handovers_;
   lock.last_holder = owner_;
 }
 
 bool LockHandovers::has_seen_enough() const {
-  constexpr int max_requests = 60;
-  return has_changed_owner_ || requests_ >= max_requests || !problem().empty();
+  constexpr int min_handovers = 3, max_requests = 60;
+  return handovers_ >= min_handovers || requests_ >= max_requests || !problem().empty();
 }
 
 std::string LockHandovers::problem() const {
   constexpr int min_refusals = 10;
-  if (has_changed_owner_ || refusals_of_released_ < min_refusals) return "";
+  if (refusals_of_released_ < min_refusals * std::max(handovers_, 1)) return "";
   return fmt::format(
-      "No lock passed to another owner: {} acquires were declined after the holder's release. "
+      "Locks stay taken: {} acquires were declined after the holder's release. "
       "Check the method, the path and the fields of `client.release`.",
       refusals_of_released_);
 }

@@ -14,7 +14,7 @@ class LockHandovers {
  public:
   // Takes each invocation and completion. Only one request may be in flight at a time.
   void on_event(const Event& event);
-  // Returns whether a released lock has passed to another owner, or it is no use waiting for that.
+  // Returns whether a few locks have passed to another owner, or it is no use waiting for that.
   bool has_seen_enough() const;
   // Returns advice if released locks stay taken, and otherwise "".
   std::string problem() const;
@@ -29,7 +29,7 @@ class LockHandovers {
   Value owner_;  // of the request in flight
   int requests_ = 0;
   int refusals_of_released_ = 0;
-  bool has_changed_owner_ = false;
+  int handovers_ = 0;
 };
 
 }  // namespace faultrig

@@ -16,7 +16,7 @@ expect_exit 2 faultrig run ./target.toml --faults none --duration 4s --rate 150 
   --set "client.acquire=POST /take $body" --set "client.release=POST /free $body"
 expect_output 'lock 1 could not be acquired'
 expect_exit 1 faultrig try ./target.toml -w lock
-expect_output 'No lock passed to another owner'
+expect_output 'Locks stay taken'
 # A response that says "acquired": true cannot be a refusal.
 expect_exit 1 "${run[@]}" -w lock --set "client.acquire=POST /claim $body" --set "client.release=POST /free $body" \
   --set client.acquire_answer=token
