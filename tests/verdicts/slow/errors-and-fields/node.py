@@ -12,6 +12,8 @@ def route(method, path, body):
         if path == "/id":
             number = next(numbers)
             return 200, {"INCR": [False, "LOADING the dataset"] if 10 < number < 15 else number}
+        if path.startswith("/with/"):
+            return 200, {"id": 1, path[6:]: next(numbers)}
         if path == "/push":
             queue.append(str(body.get("n")))
         elif path == "/pop":

@@ -21,3 +21,8 @@ expect_output 'Locks stay taken'
 expect_exit 1 "${run[@]}" -w lock --set "client.acquire=POST /claim $body" --set "client.release=POST /free $body" \
   --set client.acquire_answer=token
 expect_output 'does not keep its owners apart'
+# A timestamp does not make an ID unique, but a shard does.
+sed -i /generate_answer/d target.toml
+expect_exit 2 "${run[@]}" -w unique_ids --set 'client.generate=POST /with/created_at'
+expect_output 'differ only in a field such as a timestamp'
+expect_exit 0 "${run[@]}" -w unique_ids --set 'client.generate=POST /with/shard'
