@@ -140,7 +140,9 @@ std::vector<std::string> crash_warnings(const RunRecord& record) {
     warnings.push_back(
         fmt::format("{} logged {} and {}, first at {}: {}", listed(traceback.nodes),
                     counted(static_cast<std::uint64_t>(traceback.count), "traceback"),
-                    traceback.exit.empty() ? "kept running" : "exited soon after",
+                    traceback.exit.empty()       ? "kept running"
+                    : traceback.nodes.size() > 1 ? "at least one exited soon after"
+                                                 : "exited soon after",
                     seconds(traceback.at), shortened(traceback.message, max_warning_length)));
   }
   if (record.assertions && !record.assertions->not_covered.empty()) {

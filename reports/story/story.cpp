@@ -28,6 +28,21 @@
 namespace faultrig {
 namespace {
 
+// Returns when a read first lacked the element that the chapter is about, well after it was added.
+// No later fault explains its loss.
+Time first_missed(const Report& report, const Chapter& chapter) {
+  const auto add = std::ranges::find(chapter.operations, "add", &Operation::f);
+  if (add == chapter.operations.end() || add->outcome != Outcome::ok) return Time::max();
+  const Time due = ended_at(*add) + std::chrono::milliseconds(200);
+  Time missed = Time::max();
+  for (const Operation& read : report.operations) {
+    if (read.key != add->key || read.invoke_time < due || !read.output.is_list()) continue;
+    const bool has_it = std::ranges::count(read.output.as_list(), add->input) > 0;
+    missed = has_it ? Time::max() : std::min(missed, ended_at(read));
+  }
+  return missed;
+}
+
 constexpr std::size_t max_reasons = 12;
 constexpr std::size_t max_reason_size = 800;
 
@@ -338,6 +353,7 @@ Chapter build_chapter(const Report& report, const Verdict& verdict) {
       if (is_write && operation.outcome == Outcome::ok)
         from = std::max(from, operation.invoke_time);
     }
+    if (report.record->nodes.size() == 1) until = std::min(until, first_missed(report, chapter));
     chapter.likely_cause = likely_cause_in_run(chapter.likely_cause, *report.record, from, until);
   }
   explain_for_application(report, verdict, chapter);
