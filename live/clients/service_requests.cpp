@@ -13,6 +13,7 @@
 #include "harness/plan/plan.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/declined_statements.hpp"
 #include "live/clients/http.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/raw_requests.hpp"
@@ -91,25 +92,9 @@ void expect_unquoted(const std::string& sql, const std::vector<std::string>& nam
   }
 }
 
-// Whether the text is one INSERT, UPDATE or DELETE, whose row count shows all that it did.
-bool is_single_write(const std::string& sql) {
-  const std::string text = strings::lower_case(strings::trim(sql, " \t\r\n;"));
-  return !strings::contains(text, ";") &&
-         (text.starts_with("insert") || text.starts_with("update") || text.starts_with("delete"));
-}
-
-// Whether a Redis reply says that the command's condition was not met.
-bool is_redis_refusal(const std::vector<std::string>& words, const std::string& type,
-                      const Value& reply) {
-  const auto has = [&](std::string_view option) {
-    return std::ranges::any_of(
-        words, [&](const std::string& word) { return strings::lower_case(word) == option; });
-  };
-  if (type == "acquire") return reply.is_nil();
-  if (type != "write" && type != "cas") return false;
-  if (has("set")) return reply.is_nil() && !has("get");
-  const bool is_script = has("eval") || has("evalsha") || has("fcall");
-  return reply == Value(0) && (has("setnx") || has("hsetnx") || (type == "cas" && is_script));
+Value declined_with(const Value& result) {
+  return error_response_body(ErrorCode::precondition_failed,
+                             "the result was " + result.to_string());
 }
 
 // A read returns the first column, or its first row if the workload expects one value.
@@ -143,6 +128,12 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
                                    "expected one row, but the statement lacks RETURNING");
       }
     }
+    if (!is_write && fields.as_list().size() == 1 &&
+        is_declining_result(type, fields.as_list().front())) {
+      return declined_with(fields.as_list().front());
+    }
+    if (!is_write && type == "acquire" && !has_changed && fields.as_list().empty())
+      return declined_with(fields);
     if (!returns_value(type) && !has_changed) {
       return error_response_body(ErrorCode::crash, "the statement reported no changed row");
     }
@@ -178,11 +169,8 @@ void translate_to_redis(const std::string& text, const ClientSettings& settings,
   };
   route.encode(Value());  // refuses unknown placeholders
   route.decode = [words, type, picker = answer_picker(settings, type)](const Value& answer) {
-    if (is_redis_refusal(words, type, answer.field_or_nil("value"))) {
-      return error_response_body(ErrorCode::precondition_failed,
-                                 "the command's condition was not met");
-    }
-    return picker(answer.field_or_nil("value"));
+    const Value& reply = answer.field_or_nil("value");
+    return is_redis_refusal(words, type, reply) ? declined_with(reply) : picker(reply);
   };
 }
 

@@ -122,4 +122,12 @@ std::string explain_by_swapped_accounts(const InvalidRun& run);
 // 1, and otherwise "". See row_order.cpp.
 std::string explain_by_row_order(const InvalidRun& run);
 
+// Returns an explanation if a script or a function may report the outcome of a cas or an acquire in
+// a way of its own: all its results were read alike, or they mean the opposite.
+std::string explain_by_own_results(const InvalidRun& run);
+// Returns an explanation if a script or a function seems to decline transfers without an error.
+std::string explain_by_silent_transfers(const InvalidRun& run);
+// Returns an explanation if the read is a Redis scan, which returns one page.
+std::string explain_by_cursor(const InvalidRun& run);
+
 }  // namespace faultrig

@@ -9,3 +9,25 @@ run 2 sql -w delivery --set workload.within_ms=500
 expect_output 'selects rows by their age'
 run 0 redis
 run 0 redis --set "client.write=db: SET k{key} {value} NX"
+run 0 redis -w lock
+expect_exit 2 faultrig run ./redis.toml -w set --faults none --duration 4s --settle 2s --rate 400 \
+  --set 'client.read=db: SSCAN all 0' --set 'client.read_answer="1"'
+expect_output 'first page of a scan'
+
+cas() {  # cas EXIT_CODE CONDITION RESULT
+  run "$1" sql -w register --set 'client.read=db: SELECT v FROM kv WHERE k = {key}' --set \
+    "client.cas=db: WITH u AS (UPDATE kv SET v = {to} WHERE k = {key} AND $2 RETURNING 1) SELECT $3 FROM u"
+}
+cas 0 'v = {from}' 'count(*)'
+cas 0 'v = {from}' 'count(*) = 1'
+cas 1 'v >= {from}' 'count(*)'
+for result in '1 - count(*)' "'rows: ' || count(*)"; do
+  cas 2 'v = {from}' "$result"
+  expect_output 'its results were misread'
+done
+
+sed -i '1a consistency = ["strict-serializable"]' sql.toml
+bank=(sql -w bank --set 'client.read=db: SELECT balance FROM accounts ORDER BY id')
+run 0 "${bank[@]}" --set 'client.transfer=db: SELECT pay({from}, {to}, {amount})'
+run 2 "${bank[@]}" --set 'client.transfer=db: SELECT pay({from}, {to}, {amount})::int'
+expect_output 'although accounts ran low'

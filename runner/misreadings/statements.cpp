@@ -1,0 +1,92 @@
+// Readings under which the result of an SQL statement or a Redis command was misunderstood.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "checkers/strings.hpp"
+#include "harness/run/operation_errors.hpp"
+#include "runner/misreadings/responses.hpp"
+
+namespace faultrig {
+namespace {
+
+// Returns "select" for the request "db: SELECT ...", and "" if it does not go to another service.
+std::string command_of_request(const InvalidRun& run, const std::string& f) {
+  const std::string request = strings::lower_case(run.client().text(f, ""));
+  const auto words = strings::words(request);
+  return words.size() > 1 && words[0].ends_with(':') ? std::string(words[1]) : "";
+}
+
+// Whether the user's own code makes up the result, so that no protocol says what it means.
+bool has_own_result(const InvalidRun& run, const std::string& f) {
+  const std::string command = command_of_request(run, f);
+  return command.starts_with("eval") || command == "fcall" || command == "select" ||
+         command == "with" || command == "call";
+}
+
+bool was_declined_by_result(const Operation& one) {
+  return one.outcome == Outcome::fail &&
+         error_prefix(one.error.value_or("")) == "precondition-failed";
+}
+
+}  // namespace
+
+std::string explain_by_own_results(const InvalidRun& run) {
+  const std::string f = run.record().plan.workload == "lock" ? "acquire" : "cas";
+  if (!has_own_result(run, f)) return "";
+  std::vector<Operation> unknown = run.copy_of_operations(), inverted = unknown;
+  ProcessId last_process = std::ranges::max_element(unknown, {}, &Operation::process)->process;
+  bool has_success = false, has_refusal = false;
+  for (std::size_t i = 0; i < unknown.size(); ++i) {
+    const bool is_declined = was_declined_by_result(unknown[i]);
+    if (unknown[i].f != f || (!is_declined && unknown[i].outcome != Outcome::ok)) continue;
+    (is_declined ? has_refusal : has_success) = true;
+    unknown[i].outcome = Outcome::info;
+    unknown[i].output = {};
+    unknown[i].process = ++last_process;  // a process ends with an unknown outcome
+    inverted[i].outcome = is_declined ? Outcome::ok : Outcome::fail;
+    inverted[i].output = is_declined ? inverted[i].input : Value();
+    inverted[i].error.reset();
+  }
+  const bool explains = has_success != has_refusal
+                            ? run.recheck(unknown) != Validity::invalid
+                            : f == "cas" && run.recheck(inverted) == Validity::valid;
+  if (!explains) return "";
+  return fmt::format(
+      "either `client.{}` gets its condition wrong, or its results were misread; have it return a "
+      "positive number if it succeeds, and 0 if it declines",
+      f);
+}
+
+std::string explain_by_silent_transfers(const InvalidRun& run) {
+  const std::vector<Operation> operations = run.copy_of_operations();
+  if (run.record().plan.workload != "bank" || run.is_violated("bank") ||
+      !has_own_result(run, "transfer") || std::ranges::any_of(operations, was_declined_by_result)) {
+    return "";
+  }
+  // Money that is scarce shows that some transfers had to be declined.
+  std::int64_t max_amount = 0;
+  bool is_scarce = false;
+  for (const Operation& one : operations) {
+    if (one.f == "transfer") max_amount = std::max(max_amount, one.input.integer_or("amount", 0));
+    if (one.f != "read" || !one.output.is_map()) continue;
+    for (const auto& [account, balance] : one.output.as_map()) {
+      if (!balance.is_integer() || balance.as_integer() < 0) return "";
+      is_scarce = is_scarce || balance.as_integer() < max_amount;
+    }
+  }
+  return is_scarce ? "no result of `client.transfer` was taken for a refusal, although accounts "
+                     "ran low; have it return false in SQL, or raise an error"
+                   : "";
+}
+
+std::string explain_by_cursor(const InvalidRun& run) {
+  return command_of_request(run, "read").ends_with("scan")
+             ? "`client.read` returns only the first page of a scan; use a command that returns "
+               "all elements, such as SMEMBERS"
+             : "";
+}
+
+}  // namespace faultrig
