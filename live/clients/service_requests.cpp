@@ -74,6 +74,9 @@ std::function<Value(const Value&)> answer_picker(const ClientSettings& settings,
                                                  const std::string& type) {
   const std::string path = returns_value(type) ? settings.options.text(type + "_answer", "") : "";
   return [workload = settings.workload, type, path](const Value& value) {
+    // Redis returns an empty array where there is no item, as from ZPOPMIN.
+    const bool is_empty = value == Value::list({}) && type == "dequeue";
+    if (is_empty) return workload_response(workload, type, Value());
     const std::optional<Value> picked = value.is_nil() ? value : value_at_json_path(value, path);
     if (picked) return workload_response(workload, type, *picked);
     return error_response_body(ErrorCode::crash, fmt::format("expected field `{}` in {}", path,
@@ -128,7 +131,9 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
                                    "expected one row, but the statement lacks RETURNING");
       }
     }
-    if (!is_write && fields.as_list().size() == 1 &&
+    // RETURNING usually gives a column of the changed row, and not the outcome.
+    const bool may_be_outcome = !is_write || (type == "cas" && fields == Value::list({false}));
+    if (may_be_outcome && fields.as_list().size() == 1 &&
         is_declining_result(type, fields.as_list().front())) {
       return declined_with(fields.as_list().front());
     }
@@ -168,9 +173,11 @@ void translate_to_redis(const std::string& text, const ClientSettings& settings,
     return Value::map({{"type", type}, {"redis", std::move(command)}});
   };
   route.encode(Value());  // refuses unknown placeholders
-  route.decode = [words, type, picker = answer_picker(settings, type)](const Value& answer) {
+  const std::string path = settings.options.text(type + "_answer", "");
+  route.decode = [words, type, path, picker = answer_picker(settings, type)](const Value& answer) {
     const Value& reply = answer.field_or_nil("value");
-    return is_redis_refusal(words, type, reply) ? declined_with(reply) : picker(reply);
+    const Value result = value_at_json_path(reply, path).value_or(reply);
+    return is_redis_refusal(words, type, result) ? declined_with(result) : picker(reply);
   };
 }
 

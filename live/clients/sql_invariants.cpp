@@ -53,6 +53,15 @@ bool is_verdict_row(const Value& row) {
   return field.is_nil() || field == Value(0) || field == Value(false) || field == Value(true);
 }
 
+// Such as SELECT count(*) = 1 FROM charges GROUP BY order_id, which returns the correct rows too.
+bool grades_every_row(const std::string& sql, const Value& row) {
+  static const LogExpression filter(R"(\b(where|having|join|except|intersect)\b)");
+  const std::string text = strings::lower_case(sql);
+  const std::string columns = text.substr(0, text.find("from"));
+  return !row.as_list().empty() && row.as_list().back().kind() == Value::Kind::boolean &&
+         strings::contains_any(columns, {"=", "<", " > ", ")>"}) && !filter.matches_line(text);
+}
+
 // Such as WITH gone AS (DELETE FROM orders RETURNING id) SELECT ..., which passes for a query.
 bool changes_rows(const std::string& sql) {
   static const LogExpression change(R"(\bas\s*\(\s*(insert|update|delete|merge)\s)");
@@ -179,6 +188,12 @@ class SqlInvariantWatch final : public RunObserver {
       throw query.invariant.place.error(
           fmt::format("invariant `{}` always returns a row", query.invariant.name),
           "an invariant must return no rows; select the offending rows, or add a HAVING clause");
+    }
+    if (!rows->as_list().empty() &&
+        grades_every_row(query.invariant.sql, rows->as_list().front())) {
+      throw query.invariant.place.error(
+          fmt::format("invariant `{}` returns true or false for every row", query.invariant.name),
+          "select only the offending rows, with WHERE or HAVING");
     }
     query.has_worked = true;
     if (query.invariant.is_eventual && !is_final) return;

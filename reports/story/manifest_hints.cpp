@@ -300,8 +300,9 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "give them one database; otherwise check how they find each other.";
   }
   if (verdict.checker == "linearizable" && accepts_every_cas(report.operations)) {
-    return "No compare-and-set was ever declined. Either the system ignores the condition, or it "
-           "declines in the body of an HTTP response; then name that field in `client.cas_answer`.";
+    return "No compare-and-set was ever declined. Either the system ignores the condition, or its "
+           "refusals look like successes. Over HTTP, name the field that shows success in "
+           "`client.cas_answer`.";
   }
   const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
   if (verdict.checker == "counter" && broken != nullptr && !broken->findings.empty()) {

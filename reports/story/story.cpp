@@ -28,15 +28,15 @@
 namespace faultrig {
 namespace {
 
-// Returns when a read first lacked the element that the chapter is about, well after it was added.
+// Returns when a read first lacked the element that the chapter is about, after it was added.
 // No later fault explains its loss.
 Time first_missed(const Report& report, const Chapter& chapter) {
   const auto add = std::ranges::find(chapter.operations, "add", &Operation::f);
   if (add == chapter.operations.end() || add->outcome != Outcome::ok) return Time::max();
-  const Time due = ended_at(*add) + std::chrono::milliseconds(200);
   Time missed = Time::max();
   for (const Operation& read : report.operations) {
-    if (read.key != add->key || read.invoke_time < due || !read.output.is_list()) continue;
+    if (read.key != add->key || read.invoke_time < ended_at(*add) || !read.output.is_list())
+      continue;
     const bool has_it = std::ranges::count(read.output.as_list(), add->input) > 0;
     missed = has_it ? Time::max() : std::min(missed, ended_at(read));
   }

@@ -88,11 +88,19 @@ std::string advice_on_failures(std::span<const Operation> operations) {
       operations, [&](const Operation& each) { return !successful.contains(each.f); });
   std::map<std::string_view, std::size_t> codes;
   std::size_t all = 0;
+  std::vector<const Operation*> rejected;  // with a status that more time does not cure
   for (const Operation& operation : operations) {
     if (operation.outcome == Outcome::ok) continue;
     if (has_hopeless && successful.contains(operation.f)) continue;
     ++codes[code_of(operation)];
     ++all;
+    const int status = http_status_in(operation.error.value_or(""));
+    if (status == 500 || status / 100 == 3) rejected.push_back(&operation);
+  }
+  if (has_hopeless && rejected.size() * 3 > all) {
+    return fmt::format(
+        "Check the `{}` request with faultrig try, and see the node logs. One ended with {}",
+        rejected.front()->f, shown(error_for_users(rejected.front()->error.value_or(""))));
   }
   for (const Advice& advice : advice_by_code) {
     const auto count = codes.find(advice.code);

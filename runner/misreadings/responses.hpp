@@ -127,6 +127,8 @@ std::string explain_by_row_order(const InvalidRun& run);
 std::string explain_by_own_results(const InvalidRun& run);
 // Returns an explanation if a script or a function seems to decline transfers without an error.
 std::string explain_by_silent_transfers(const InvalidRun& run);
+// Returns an explanation if the read is a Redis command that lists names with values or scores.
+std::string explain_by_pairs(const InvalidRun& run);
 // Returns an explanation if the read is a Redis scan, which returns one page.
 std::string explain_by_cursor(const InvalidRun& run);
 

@@ -23,7 +23,8 @@ std::string command_of_request(const InvalidRun& run, const std::string& f) {
 bool has_own_result(const InvalidRun& run, const std::string& f) {
   const std::string command = command_of_request(run, f);
   return command.starts_with("eval") || command == "fcall" || command == "select" ||
-         command == "with" || command == "call";
+         command == "with" || command == "call" ||
+         strings::contains(strings::lower_case(run.client().text(f, "")), "case when");
 }
 
 bool was_declined_by_result(const Operation& one) {
@@ -36,7 +37,7 @@ bool was_declined_by_result(const Operation& one) {
 std::string explain_by_own_results(const InvalidRun& run) {
   const std::string f = run.record().plan.workload == "lock" ? "acquire" : "cas";
   if (!has_own_result(run, f)) return "";
-  std::vector<Operation> unknown = run.copy_of_operations(), inverted = unknown;
+  std::vector<Operation> unknown = run.copy_of_operations(), inverted = unknown, accepted = unknown;
   ProcessId last_process = std::ranges::max_element(unknown, {}, &Operation::process)->process;
   bool has_success = false, has_refusal = false;
   for (std::size_t i = 0; i < unknown.size(); ++i) {
@@ -49,10 +50,12 @@ std::string explain_by_own_results(const InvalidRun& run) {
     inverted[i].outcome = is_declined ? Outcome::ok : Outcome::fail;
     inverted[i].output = is_declined ? inverted[i].input : Value();
     inverted[i].error.reset();
+    if (is_declined) accepted[i] = inverted[i];  // the 0 may be a key, or the reply of HSET
   }
+  const auto is_valid = [&](const auto& all) { return run.recheck(all) == Validity::valid; };
   const bool explains = has_success != has_refusal
                             ? run.recheck(unknown) != Validity::invalid
-                            : f == "cas" && run.recheck(inverted) == Validity::valid;
+                            : f == "cas" && (is_valid(inverted) || is_valid(accepted));
   if (!explains) return "";
   return fmt::format(
       "either `client.{}` gets its condition wrong, or its results were misread; have it return a "
@@ -80,6 +83,16 @@ std::string explain_by_silent_transfers(const InvalidRun& run) {
   return is_scarce ? "no result of `client.transfer` was taken for a refusal, although accounts "
                      "ran low; have it return false in SQL, or raise an error"
                    : "";
+}
+
+std::string explain_by_pairs(const InvalidRun& run) {
+  const bool returns_pairs =
+      command_of_request(run, "read") == "hgetall" ||
+      strings::contains(strings::lower_case(run.client().text("read", "")), " withscores");
+  return returns_pairs && !run.client().has("read_answer")
+             ? "`client.read` returns two entries for each element; use HKEYS or HVALS, or leave "
+               "out WITHSCORES"
+             : "";
 }
 
 std::string explain_by_cursor(const InvalidRun& run) {

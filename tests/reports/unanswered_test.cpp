@@ -18,6 +18,11 @@ bool advises(const std::vector<Operation>& operations, const char* words) {
   return advice_on_failures(operations).find(words) != std::string::npos;
 }
 
+TEST(AdviceOnFailures, QuotesTheServerErrorOfARequestThatNeverWorked) {
+  const std::vector<Operation> operations(20, failed_with("cas", "crash: status 500: no field"));
+  EXPECT_TRUE(advice_on_failures(operations).ends_with("One ended with status 500: no field"));
+}
+
 TEST(DominantFailure, is_named_if_most_requests_share_it_apart_from_numbers) {
   std::vector<Operation> operations(10, make_operation(0, "read", {}, 1, Outcome::ok, 1, 2, "n1"));
   operations.resize(20, failed_with("write", "temporarily-unavailable: MOVED 381 a:6379"));
