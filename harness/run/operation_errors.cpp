@@ -54,7 +54,10 @@ bool is_unreadable_response(std::string_view error) {
 std::string_view error_for_users(std::string_view error) {
   const bool is_crash =
       error_prefix(error) == error_name(static_cast<std::int64_t>(ErrorCode::crash));
-  return is_crash && http_status_in(error) != 0 ? error.substr(error.find("status")) : error;
+  const std::string_view text = strings::trim(error.substr(error_prefix(error).size()), ": ");
+  const bool is_from_client = http_status_in(error) != 0 || text.starts_with("expected ") ||
+                              text.starts_with("the statement ") || text.starts_with("the result ");
+  return is_crash && is_from_client ? error.substr(error.find(text)) : error;
 }
 
 int http_status_in(std::string_view error) {

@@ -26,7 +26,7 @@ bool is_unavailable_error(std::string_view error);
 bool mentions_login(std::string_view error);
 // Returns whether a response arrived, but was not what the client expects.
 bool is_unreadable_response(std::string_view error);
-// Returns the error without the code `crash` before an HTTP status, where that code only means that
+// Returns the error without the code `crash` if a built-in client gave it, where it only means that
 // the outcome is unknown.
 std::string_view error_for_users(std::string_view error);
 // Returns the status in an error of the HTTP client, or 0 if it has none.

@@ -73,6 +73,8 @@ CasResponses::Update CasResponses::begin(const Value& request) {
   update.number = ++key.sent;
   update.is_alone = key.in_flight++ == 0;
   update.has_current_value = is_cas && key.value == request.field_or_nil("from");
+  update.has_other_value = is_cas && (key.value ? !update.has_current_value : !key.was_written);
+  key.was_written = key.was_written || !is_cas || request.field_or_nil("from").is_nil();
   key.value.reset();
   return update;
 }
@@ -96,6 +98,17 @@ bool CasResponses::acknowledges(const Update& cas, const std::string& body) {
     acknowledging_forms_.insert(form);
   }
   return acknowledging_forms_.contains(form) || (acknowledging_forms_.empty() && body.empty());
+}
+
+std::optional<bool> CasResponses::does_zero_acknowledge(const Update& cas) {
+  const std::lock_guard lock(mutex_);
+  if (zero_acknowledges_) return zero_acknowledges_;
+  if ((cas.has_current_value || cas.has_other_value) && is_undisturbed(cas)) {
+    zero_acknowledges_ = cas.has_current_value;
+  } else if (++unclear_zeros_ >= enough_same_forms && !declines_with_status_) {
+    zero_acknowledges_ = false;  // under such contention, some must have been declined
+  }
+  return zero_acknowledges_;
 }
 
 void CasResponses::end(const Update& update, bool was_acknowledged) {

@@ -1,4 +1,4 @@
-// Recognizes conditional requests that an HTTP API may have declined with status 200.
+// Recognizes conditional requests that a server may have declined without an error.
 #pragma once
 
 #include <cstdint>
@@ -27,18 +27,21 @@ class CasResponses {
   struct Update {
     Value key, value;
     std::int64_t number = 0;
-    bool is_alone = false, has_current_value = false;
+    bool is_alone = false, has_current_value = false, has_other_value = false;
   };
 
   // Registers a write or compare-and-set that is about to be sent, and returns the handle for
   // `acknowledges` and `end`. If `end` never follows, nothing more is learned from that key.
   Update begin(const Value& request);
-  // Records that the server declined a compare-and-set with an error status, so 2xx means success.
+  // Records that the server declined a compare-and-set with an error, so 2xx means success.
   void note_refusal();
   // Learns from the body of a 2xx response, and returns whether its form is known to acknowledge.
   // Values, IDs and times do not belong to the form; field names, Booleans, zeros, nulls and plain
   // words do.
   bool acknowledges(const Update& cas, const std::string& body);
+  // Learns from a script or query that returned 0, and returns whether that means success, or
+  // nothing if no request has shown it yet. The first one with a certain outcome decides.
+  std::optional<bool> does_zero_acknowledge(const Update& cas);
   // Completes an update. The key's value is then known if it was acknowledged and overlapped no
   // other.
   void end(const Update& update, bool was_acknowledged);
@@ -48,6 +51,7 @@ class CasResponses {
     int in_flight = 0;
     std::int64_t sent = 0;
     std::optional<Value> value;  // if it is certain
+    bool was_written = false;
   };
 
   // Whether no other update of the key has overlapped this one so far.
@@ -59,6 +63,8 @@ class CasResponses {
   std::string first_form_;
   int same_forms_ = 0;  // responses so far if all had the first form, else -1
   bool declines_with_status_ = false;
+  std::optional<bool> zero_acknowledges_;
+  int unclear_zeros_ = 0;
 };
 
 }  // namespace faultrig::live

@@ -2,10 +2,21 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 #include "checkers/strings.hpp"
+#include "live/clients/conversation.hpp"
 
 namespace faultrig::live {
+namespace {
+
+bool is_error_response(const Value& response) { return response.string_or("type", "") == "error"; }
+
+Value ambiguous_zero() {
+  return error_response_body(ErrorCode::crash, "the result 0 may mean success or failure");
+}
+
+}  // namespace
 
 bool is_single_write(const std::string& sql) {
   const std::string text = strings::lower_case(strings::trim(sql, " \t\r\n;"));
@@ -32,6 +43,43 @@ bool is_redis_refusal(const std::vector<std::string>& words, const std::string& 
     return strings::lower_case(word) == "get";
   };
   return command == "set" && reply.is_nil() && std::ranges::none_of(words, returns_old_value);
+}
+
+Value declined_with(const Value& result) {
+  return error_response_body(ErrorCode::precondition_failed,
+                             "the result was " + result.to_string());
+}
+
+ZeroResults::Correction ZeroResults::begin(const Value& request) {
+  const std::string type = request.string_or("type", "");
+  if (type == "acquire") {
+    return std::bind_front(&ZeroResults::complete_acquire, this, request.field_or_nil("key"));
+  }
+  if (type != "write" && type != "cas") return std::identity();
+  return std::bind_front(&ZeroResults::complete_update, this, cas_.begin(request), type == "cas");
+}
+
+Value ZeroResults::complete_update(const CasResponses::Update& update, bool is_cas,
+                                   Value response) {
+  if (is_cas && response == declined_with(0)) {
+    const std::optional<bool> acknowledges = cas_.does_zero_acknowledge(update);
+    if (!acknowledges) {
+      response = ambiguous_zero();
+    } else if (*acknowledges) {
+      response = Value::map({{"type", "cas_ok"}});
+    }
+  } else if (is_cas && is_error_response(response)) {
+    cas_.note_refusal();
+  }
+  cas_.end(update, !is_error_response(response));
+  return response;
+}
+
+Value ZeroResults::complete_acquire(const Value& key, Value response) {
+  const std::lock_guard lock(mutex_);
+  if (!is_error_response(response)) granted_locks_.insert(key);
+  if (response == declined_with(0) && !granted_locks_.contains(key)) return ambiguous_zero();
+  return response;
 }
 
 }  // namespace faultrig::live

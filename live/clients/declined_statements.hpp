@@ -2,10 +2,14 @@
 // protocol has a status for that.
 #pragma once
 
+#include <functional>
+#include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "checkers/history/value.hpp"
+#include "live/clients/declined_requests.hpp"
 
 namespace faultrig::live {
 
@@ -19,5 +23,27 @@ bool is_declining_result(const std::string& type, const Value& result);
 // Returns whether the reply to this Redis command says that its condition was not met.
 bool is_redis_refusal(const std::vector<std::string>& words, const std::string& type,
                       const Value& reply);
+
+// Returns the error response for a request that was declined with this result.
+Value declined_with(const Value& result);
+
+// Corrects the responses of a run's scripts and queries that returned 0. That usually declines, but
+// it may also be a key, the reply of a successful HSET, or a lock's first token.
+class ZeroResults {
+ public:
+  using Correction = std::function<Value(Value response)>;
+
+  // Registers a request that is about to be sent. Its response must pass through the result, which
+  // must not outlive this object.
+  Correction begin(const Value& request);
+
+ private:
+  Value complete_update(const CasResponses::Update& update, bool is_cas, Value response);
+  Value complete_acquire(const Value& key, Value response);
+
+  CasResponses cas_;
+  std::mutex mutex_;
+  std::set<Value> granted_locks_;
+};
 
 }  // namespace faultrig::live

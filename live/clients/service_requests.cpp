@@ -36,6 +36,7 @@ struct ServiceRoutes {
   ClientMaker main;
   bool is_raw = false;  // the routes are for services and protocols, not for types of request
   std::map<std::string, ServiceRoute> routes;
+  std::shared_ptr<ZeroResults> zeros = std::make_shared<ZeroResults>();
 };
 
 ClientSettings settings_of_service(const Service& service, std::shared_ptr<ClientRun> run) {
@@ -95,11 +96,6 @@ void expect_unquoted(const std::string& sql, const std::vector<std::string>& nam
   }
 }
 
-Value declined_with(const Value& result) {
-  return error_response_body(ErrorCode::precondition_failed,
-                             "the result was " + result.to_string());
-}
-
 // A read returns the first column, or its first row if the workload expects one value.
 void translate_to_sql(const std::string& text, const ClientSettings& settings,
                       const std::string& type, SqlDialect dialect, ServiceRoute& route) {
@@ -119,6 +115,7 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
       is_list && !settings.options.has(type + "_answer") &&
       strings::contains_any(strings::lower_case(text), {"agg(", "group_concat(", "array("});
   route.decode = [type, is_list, may_aggregate, is_write = is_single_write(text),
+                  path = settings.options.text(type + "_answer", ""),
                   picker = answer_picker(settings, type)](const Value& answer) {
     const bool has_changed = answer.integer_or("changed", 0) > 0;
     const Value fields = value_at_json_path(answer, "rows.*.0").value_or(Value::list({}));
@@ -131,11 +128,12 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
                                    "expected one row, but the statement lacks RETURNING");
       }
     }
-    // RETURNING usually gives a column of the changed row, and not the outcome.
-    const bool may_be_outcome = !is_write || (type == "cas" && fields == Value::list({false}));
-    if (may_be_outcome && fields.as_list().size() == 1 &&
-        is_declining_result(type, fields.as_list().front())) {
-      return declined_with(fields.as_list().front());
+    if (fields.as_list().size() == 1) {
+      const Value& field = fields.as_list().front();
+      const Value result = value_at_json_path(field, path).value_or(field);
+      // RETURNING usually gives a column of the changed row, and not the outcome.
+      const bool may_be_outcome = !is_write || (type == "cas" && result == Value(false));
+      if (may_be_outcome && is_declining_result(type, result)) return declined_with(result);
     }
     if (!is_write && type == "acquire" && !has_changed && fields.as_list().empty())
       return declined_with(fields);
@@ -249,6 +247,13 @@ class RoutingClient final : public NodeClient {
 
   void call(ProcessId process, const std::string& node, const Value& body, Done done) override {
     const std::string name = route_name(body);
+    if (!routes_->is_raw) {
+      done = [routes = routes_, correct = routes_->zeros->begin(body),
+              next = std::move(done)](const RpcResult& result) {
+        const Value* const response = std::get_if<Value>(&result);
+        next(response != nullptr ? RpcResult(correct(*response)) : result);
+      };
+    }
     const auto found = routes_->routes.find(name);
     routed_to_.clear();
     if (found == routes_->routes.end() && name.starts_with("service ")) {

@@ -27,6 +27,11 @@ bool has_own_result(const InvalidRun& run, const std::string& f) {
          strings::contains(strings::lower_case(run.client().text(f, "")), "case when");
 }
 
+bool reads_elements(const InvalidRun& run) {
+  const std::string& workload = run.record().plan.workload;
+  return workload == "set" || workload == "exactly_once" || workload == "delivery";
+}
+
 bool was_declined_by_result(const Operation& one) {
   return one.outcome == Outcome::fail &&
          error_prefix(one.error.value_or("")) == "precondition-failed";
@@ -89,7 +94,7 @@ std::string explain_by_pairs(const InvalidRun& run) {
   const bool returns_pairs =
       command_of_request(run, "read") == "hgetall" ||
       strings::contains(strings::lower_case(run.client().text("read", "")), " withscores");
-  return returns_pairs && !run.client().has("read_answer")
+  return returns_pairs && reads_elements(run) && !run.client().has("read_answer")
              ? "`client.read` returns two entries for each element; use HKEYS or HVALS, or leave "
                "out WITHSCORES"
              : "";

@@ -41,5 +41,28 @@ TEST(CasResponses, trusts_a_server_that_declines_with_a_status_or_always_respond
   EXPECT_TRUE(is_cas_acknowledged(alike, 1, 2, "OK"));
 }
 
+std::optional<bool> meaning_of_zero(CasResponses& responses, int from) {
+  const CasResponses::Update cas =
+      responses.begin(Value::map({{"type", "cas"}, {"key", 0}, {"from", from}, {"to", 99}}));
+  const std::optional<bool> acknowledges = responses.does_zero_acknowledge(cas);
+  responses.end(cas, acknowledges.value_or(false));
+  return acknowledges;
+}
+
+TEST(CasResponses, the_first_certain_outcome_decides_what_zero_means) {
+  for (const bool succeeds : {false, true}) {
+    CasResponses responses;
+    const CasResponses::Update racing = begin_write(responses, 1);
+    EXPECT_EQ(meaning_of_zero(responses, 1), std::nullopt);
+    responses.end(racing, true);
+    responses.end(begin_write(responses, 2), true);
+    EXPECT_EQ(meaning_of_zero(responses, succeeds ? 2 : 1), succeeds);
+    responses.end(begin_write(responses, 3), true);
+    EXPECT_EQ(meaning_of_zero(responses, succeeds ? 1 : 3), succeeds);
+  }
+  CasResponses unwritten;
+  EXPECT_EQ(meaning_of_zero(unwritten, 1), false);
+}
+
 }  // namespace
 }  // namespace faultrig::live

@@ -10,6 +10,16 @@ expect_output 'selects rows by their age'
 run 0 redis
 run 0 redis --set "client.write=db: SET k{key} {value} NX"
 run 0 redis -w lock
+sed "s/'token')/'token') - 1/; s/== 0 then return 0/== 0 then return nil/" redis.toml >from-zero.toml
+run 0 from-zero -w lock --set workload.locks=1
+hash_cas() {  # hash_cas EXIT_CODE COMPARISON REFUSAL [flag...]: it succeeds with HSET's 0
+  run "$1" redis --set 'client.read=db: HGET h {key}' --set 'client.write=db: HSET h {key} {value}' --set \
+    "client.cas=db: EVAL \"if tonumber(redis.call('hget', 'h', ARGV[1]) or -1) $2 tonumber(ARGV[2]) then return $3 end \
+return redis.call('hset', 'h', ARGV[1], ARGV[3])\" 0 {key} {from} {to}" "${@:4}"
+}
+hash_cas 0 '~=' "redis.error_reply('ERR mismatch')"
+hash_cas 0 '~=' -1 --keep-last 10s
+hash_cas 1 '<' -1
 expect_exit 2 faultrig run ./redis.toml -w set --faults none --duration 4s --settle 2s --rate 400 \
   --set 'client.read=db: SSCAN all 0' --set 'client.read_answer="1"'
 expect_output 'first page of a scan'
@@ -21,12 +31,14 @@ run 0 sql -w register --set 'client.read=db: SELECT v FROM kv WHERE k = {key}' -
   'client.cas=db: UPDATE kv SET v = CASE WHEN v = {from} THEN {to} ELSE v END WHERE k = {key} RETURNING v = {to}'
 cas() {  # cas EXIT_CODE CONDITION RESULT
   run "$1" sql -w register --set 'client.read=db: SELECT v FROM kv WHERE k = {key}' --set \
-    "client.cas=db: WITH u AS (UPDATE kv SET v = {to} WHERE k = {key} AND $2 RETURNING 1) SELECT $3 FROM u"
+    "client.cas=db: WITH u AS (UPDATE kv SET v = {to} WHERE k = {key} AND $2 RETURNING 1) SELECT $3 FROM u" "${@:4}"
 }
 cas 0 'v = {from}' 'count(*)'
 cas 0 'v = {from}' 'count(*) = 1'
+cas 0 'v = {from}' '{key} % 2'
+cas 0 'v = {from}' "json_build_object('swapped', count(*) = 1)" --set client.cas_answer=swapped
 cas 1 'v >= {from}' 'count(*)'
-for result in '1 - count(*)' "'rows: ' || count(*)" '{key} % 2'; do
+for result in '1 - count(*)' "'rows: ' || count(*)"; do
   cas 2 'v = {from}' "$result"
   expect_output 'its results were misread'
 done
