@@ -320,7 +320,7 @@ std::optional<Update> CrdtNode::parse_update(const Value& body) const {
                           : make_update(Action::put, *key, *element);
   }
   if (type == "add" && delta != nullptr && delta->is_integer() &&
-      std::abs(delta->as_integer()) <= max_at_once) {
+      delta->as_integer() >= -max_at_once && delta->as_integer() <= max_at_once) {
     return make_update(Action::count, Value(), *delta);
   }
   if (type != "delete" || key == nullptr) return std::nullopt;

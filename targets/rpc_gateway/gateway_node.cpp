@@ -51,8 +51,8 @@ void GatewayNode::trace_step(const char* event,
 
 void GatewayNode::on_request(const Message& request) {
   const std::string type = request.body.string_or("type", "");
-  const std::int64_t amount = request.body.integer_or("delta", 0);
-  if (type != "read" && (type != "add" || amount == 0 || std::abs(amount) > max_at_once)) {
+  const std::int64_t amount = type == "add" ? request.body.integer_or("delta", 0) : 0;
+  if (type != "read" && (amount == 0 || amount < -max_at_once || amount > max_at_once)) {
     return refuse(request, ErrorCode::not_supported, "only read, and add with a `delta` but 0");
   }
   const std::int64_t number = ++last_number_;

@@ -55,5 +55,14 @@ TEST(GatewayNode, takes_no_result_of_an_earlier_life) {
   EXPECT_EQ(after.said()[1].type(), "add_ok");
 }
 
+TEST(GatewayNode, ignores_the_delta_of_a_read_and_refuses_the_lowest_one) {
+  Gateway gateway(milliseconds(1));
+  gateway.receive("c1", Value::map({{"type", "read"}, {"delta", 5}, {"msg_id", 1}}));
+  gateway.receive("c2", add(INT64_MIN));
+  ASSERT_EQ(gateway.said().size(), 2U);
+  EXPECT_EQ(field_from<Call>(gateway.said()[0].wire_body()).value_or(Call{{}, 0, 1}).amount, 0);
+  EXPECT_EQ(gateway.said()[1].type(), "error");
+}
+
 }  // namespace
 }  // namespace faultrig::rpc_gateway
