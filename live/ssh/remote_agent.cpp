@@ -37,14 +37,17 @@ class SshAgentStream final : public AgentStream {
 
   void bring_up() override {
     session_.log_in(log_in_patience);
-    // Until an agent has taken the folder over, nobody else would remove it. The empty lines make
-    // sshd notice a dead connection even if the reset that ended it was lost.
-    session_.guard_with(
-        fmt::format("exec sh -c 'while echo; do sleep 1; done & cat >/dev/null; kill $! ; "
-                    "test -e {0}/{1} || rm -rf {0}'",
-                    task_.folder, agent_mark),
+    // Until an agent has taken the folder over, nobody else would remove it. The repeated line
+    // makes sshd notice a dead connection even if the reset that ended it was lost. One SFTP
+    // request may be carried out after that, so the guard creates the folder itself, and repeats a
+    // removal that such a request got in the way of.
+    const bool has_folder = session_.guard_with(
+        fmt::format("exec sh -c 'exec 2>/dev/null; mkdir -m 700 {0} || exit; "
+                    "while echo {2}; do sleep 1; done & cat >/dev/null; kill $! ; "
+                    "test -e {0}/{1} || rm -rf {0} || rm -rf {0}'",
+                    task_.folder, agent_mark, guard_ready),
         log_in_patience);
-    session_.make_folder(task_.folder, log_in_patience);
+    if (!has_folder) session_.make_folder(task_.folder, log_in_patience);  // reports the cause
     upload_everything();
     start_agent();
   }

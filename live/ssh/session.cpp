@@ -145,7 +145,8 @@ class SshSession::Implementation {
     FilePointer target(sftp_open(sftp(), path.c_str(), O_WRONLY | O_CREAT | O_EXCL, 0700));
     if (!target) refuse_upload(local, path);
     std::string piece(upload_piece, '\0');
-    for (ssize_t size; (size = ::read(source.get(), piece.data(), piece.size())) > 0;) {
+    for (ssize_t size; (size = ::read(source.get(), piece.data(), piece.size())) != 0;) {
+      if (size < 0) throw EnvironmentError("cannot read", local.string(), errno);
       const bool is_written =
           write_all({piece.data(), static_cast<std::size_t>(size)}, [&](std::string_view rest) {
             return sftp_write(target.get(), rest.data(), rest.size());
@@ -156,9 +157,19 @@ class SshSession::Implementation {
     if (sftp_close(target.release()) != SSH_OK) refuse_upload(local, path);
   }
 
-  void guard_with(const std::string& command, milliseconds patience) {
+  bool guard_with(const std::string& command, milliseconds patience) {
     const Step step(*this, patience);
     guard_ = open_channel(command);
+    std::string output;  // a login script may print something first
+    std::array<char, 256> chunk;
+    while (!strings::contains(output, guard_ready)) {
+      const int size = ssh_channel_read_timeout(guard_.get(), chunk.data(), chunk.size(), 0,
+                                                static_cast<int>(patience.count()));
+      if (size <= 0) return false;
+      output.erase(0, output.size() - std::min(output.size(), guard_ready.size()));
+      output.append(chunk.data(), static_cast<std::size_t>(size));
+    }
+    return true;
   }
   void let_go_of_guard() { guard_.reset(); }
 
@@ -422,8 +433,8 @@ void SshSession::upload(const std::filesystem::path& file, const std::string& pa
                         milliseconds patience) {
   implementation_->upload(file, path, patience);
 }
-void SshSession::guard_with(const std::string& command, std::chrono::milliseconds patience) {
-  implementation_->guard_with(command, patience);
+bool SshSession::guard_with(const std::string& command, std::chrono::milliseconds patience) {
+  return implementation_->guard_with(command, patience);
 }
 void SshSession::let_go_of_guard() { implementation_->let_go_of_guard(); }
 void SshSession::run(const std::string& command, milliseconds patience) {

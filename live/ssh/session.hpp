@@ -17,6 +17,9 @@
 
 namespace faultrig::live {
 
+// What the command of SshSession::guard_with prints once it is in place.
+inline constexpr std::string_view guard_ready = "faultrig-guard-ready";
+
 class SshSession {
  public:
   // `where` names the host in messages: "host 10.0.0.1 (node n1)".
@@ -35,7 +38,8 @@ class SshSession {
 
   // Starts a second remote command that can clean up after an unfinished setup. Its standard input
   // is closed by let_go_of_guard or when the connection ends.
-  void guard_with(const std::string& command, std::chrono::milliseconds timeout);
+  // Waits until the command prints `guard_ready`, and returns false if it ends without that.
+  bool guard_with(const std::string& command, std::chrono::milliseconds timeout);
   // Closes the channel of the cleanup command that `guard_with` started, which ends its input.
   void let_go_of_guard();
 
