@@ -53,6 +53,26 @@ void doubt_misread_redirects(const RunRecord& record, Judgement& judgement) {
       judgement, UnknownCause::undecided);
 }
 
+// Whether broken invariants of this kind are the run's only anomalies.
+bool breaks_only(bool (*is_of_kind)(const BrokenInvariant&), const RunRecord& record,
+                 const Judgement& judgement) {
+  const auto is_explained = [](const Verdict& verdict) {
+    return verdict.validity != Validity::invalid || verdict.checker == checks::invariants;
+  };
+  return !record.broken_invariants.empty() &&
+         std::ranges::all_of(record.broken_invariants, is_of_kind) &&
+         std::ranges::all_of(judgement.verdicts, is_explained);
+}
+
+void doubt_invariants_that_never_held(const RunRecord& record, Judgement& judgement) {
+  const auto precedes_load = [](const BrokenInvariant& broken) {
+    return broken.what.ends_with("so check the initial data and the query");
+  };
+  if (!breaks_only(precedes_load, record, judgement)) return;
+  downgrade_anomalies("an invariant never held, so no request or fault has broken it", judgement,
+                      UnknownCause::undecided);
+}
+
 // If no work was ever seen, rows that remain say as little as the requests that are missing.
 void doubt_backlog_without_work(const RunRecord& record, Judgement& judgement) {
   const auto is_backlog = [](const BrokenInvariant& broken) {
@@ -63,13 +83,8 @@ void doubt_backlog_without_work(const RunRecord& record, Judgement& judgement) {
                ? verdict.why.cause == UnknownCause::nothing_shown
                : std::ranges::count(verdict.reasons, no_effect_seen) > 0;
   };
-  const auto is_explained = [](const Verdict& verdict) {
-    return verdict.validity != Validity::invalid || verdict.checker == checks::invariants;
-  };
-  if (record.broken_invariants.empty() ||
-      !std::ranges::all_of(record.broken_invariants, is_backlog) ||
-      std::ranges::none_of(judgement.verdicts, saw_no_work) ||
-      !std::ranges::all_of(judgement.verdicts, is_explained)) {
+  if (!breaks_only(is_backlog, record, judgement) ||
+      std::ranges::none_of(judgement.verdicts, saw_no_work)) {
     return;
   }
   downgrade_anomalies(
@@ -193,6 +208,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   doubt_fickle_nodes(run.record, run.judgement);
   doubt_misread_redirects(run.record, run.judgement);
   doubt_backlog_without_work(run.record, run.judgement);
+  doubt_invariants_that_never_held(run.record, run.judgement);
   doubt_failed_membership_command(run.record, run.judgement);
   doubt_run_with_misplaced_data(run.record, run.judgement);
   check_goals(run);

@@ -314,9 +314,7 @@ std::map<std::string, ReadsOfNode> reads_by_node(std::span<const Operation> oper
       continue;
     }
     const std::string error = read.error.value_or("");
-    node.may_be_standby |= strings::contains_any(
-        strings::lower_case(error),
-        {"leader", "primary", "master", "standby", "backup", "follower", "witness"});
+    node.may_be_standby |= mentions_role(error);
     const int status = http_status_in(error);
     const bool is_missing =
         is_unreadable_response(error) || error_prefix(error) == "key-does-not-exist";
@@ -499,6 +497,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     doubt_unreadable_nodes(history.operations(), record, service);
     doubt_malformed_values(history.operations(), record, service);
     doubt_stopped_updates(history.operations(), record, service);
+    doubt_failed_storage(history.operations(), record, service);
     doubt_lasting_errors(history.operations(), record, service);
     doubt_declined_cas(history.operations(), record, service);
     doubt_unclear_effects(history.operations(), record, service);

@@ -122,7 +122,13 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
     const fs::path note = path_of(node, discarded_file_note);
     if (fs::exists(note, missing)) record.discarded_file = read_file(note);
   }
-  if (had_fault(record, "power", 1)) {
+  // A power failure may have put one of the manifest's files back as it was.
+  const auto has_lost_writes = [](const FaultRecord& fault) {
+    return std::ranges::any_of(fault.evidence, [](const FaultEvidence& one) {
+      return strings::contains(one.what, ") lost") && !strings::contains(one.what, "(0 bytes)");
+    });
+  };
+  if (had_fault(record, "power", 1) && std::ranges::none_of(record.faults, has_lost_writes)) {
     record.warnings.emplace_back(
         "no node has data in {data}, so the power failures acted only as kills");
   }

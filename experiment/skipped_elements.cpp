@@ -94,7 +94,8 @@ void doubt_skipped_elements(std::span<const Operation> operations, const RunReco
   const Operation& first = **std::ranges::min_element(skipped, {}, &Operation::invoke_time);
   add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
             fmt::format("the queue seems to have lost {} elements, such as {}: it moved past them "
-                        "while no dequeue had an unknown outcome, and they never came out. Later "
+                        "while no dequeue had an unknown outcome, and they had not come out by the "
+                        "end. They may be delayed, or later "
                         "dequeues may have taken them; --faults none rules that out",
                         skipped.size(), first.input.to_string()));
 }

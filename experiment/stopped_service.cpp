@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checkers/invariants/transfers.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/client.hpp"
 #include "harness/run/service.hpp"
@@ -29,12 +30,38 @@ bool is_users_random_load(const RunRecord& record) {
          record.plan.workload_script.empty();
 }
 
+constexpr int insufficient_storage = 507;
+
+// That status usually means a full store, which is no bug, unless its text gives another reason.
+bool is_storage_failure(const Operation& update) {
+  const std::string error = strings::lower_case(update.error.value_or(""));
+  return http_status_in(error) == insufficient_storage && !strings::trim(error).ends_with(':') &&
+         !strings::contains_any(error, {"quota", "full", "space", "insufficient", "limit", "memory",
+                                        "capacity", "too ", "exceed", "max"});
+}
+
 bool is_broken_update(const Operation& update) {
   const std::string error = update.error.value_or("");
-  constexpr int insufficient_storage = 507;
   const int status = http_status_in(error);
   return transport_failure_of(error) || (status >= 500 && status != insufficient_storage) ||
          (status == 0 && update.outcome == Outcome::info);
+}
+
+// Returns the key of an update, or both sides of a transfer, each with the word for what is done.
+std::vector<std::pair<Value, std::string>> objects_of(const Operation& update) {
+  if (update.f == "transfer") {
+    return {{update.input.field_or_nil("from"), "debited"},
+            {update.input.field_or_nil("to"), "credited"}};
+  }
+  if (!update.key) return {};
+  return {{*update.key, update.f == "acquire" ? "acquired" : "updated"}};
+}
+
+// `balances` is the result of the last read, or null if there was none.
+bool may_lack_funds(const Operation& update, const Value* balances) {
+  return update.f == "transfer" &&
+         (balances == nullptr || balances->integer_or(update.input.field_or_nil("from").to_string(),
+                                                      0) < update.input.integer_or("amount", 0));
 }
 
 // Whether a fault may have made a part of the data unavailable at that time.
@@ -73,6 +100,33 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
           "updates stopped at {} without any fault: the {} after that failed, the last with {}",
           seconds(last_success->invoke_time), failures,
           printable(error_for_users(last_failure->error.value_or("")))));
+}
+
+void doubt_failed_storage(std::span<const Operation> operations, const RunRecord& record,
+                          Verdict& verdict) {
+  const auto is_disk_fault = [](const FaultRecord& fault) {
+    return fault.kind.starts_with("disk-");
+  };
+  if (!is_users_random_load(record) || std::ranges::any_of(record.faults, is_disk_fault)) return;
+  std::vector<const Operation*> updates, reads;  // the former since the last success
+  for (const Operation& one : operations) {
+    if (role_of(one.f).changes) {
+      if (one.outcome == Outcome::ok) updates.clear();
+      if (is_storage_failure(one)) updates.push_back(&one);
+    } else if (one.error && http_status_in(*one.error) == 500 &&
+               strings::contains_any(strings::lower_case(*one.error),
+                                     {"corrupt", "checksum", "image is malformed"})) {
+      reads.push_back(&one);
+    }
+  }
+  if (reads.empty() && updates.size() < min_failed_updates) return;
+  const Operation& first = reads.empty() ? *updates.front() : *reads.front();
+  add_doubt(
+      verdict, {UnknownCause::undecided, possible_anomaly},
+      fmt::format(
+          "{} {}, although no disk fault was injected: {}",
+          reads.empty() ? "updates could not be stored after" : "a read reported damaged data at",
+          seconds(first.invoke_time), printable(error_for_users(first.error.value_or("")))));
 }
 
 void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord& record,
@@ -168,18 +222,25 @@ void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& re
     std::vector<const Operation*> updates;  // since the key was last served
     int successes_at_last = 0;
   };
-  std::map<Value, Errors> errors;
+  std::map<std::pair<Value, std::string>, Errors> errors;
   int successes = 0;
+  const Value* balances = nullptr;
   for (const Operation& update : operations) {
-    if (!update.key || !role_of(update.f).changes || update.f == "release") continue;
+    if (update.f == "read" && update.output.is_map()) balances = &update.output;
+    if (!role_of(update.f).changes || update.f == "release") continue;
     const std::string error = update.error.value_or("");
     if (update.outcome == Outcome::ok) ++successes;
-    if (update.outcome == Outcome::ok || (update.f == "acquire" && is_lock_refusal(error))) {
-      errors.erase(*update.key);
-    } else if (http_status_in(error) == 500 && !may_lack_shard(record, update.invoke_time)) {
-      Errors& key = errors[*update.key];
-      if (std::exchange(key.successes_at_last, successes) < successes)
-        key.updates.push_back(&update);
+    const bool is_served =
+        update.outcome == Outcome::ok || (update.f == "acquire" && is_lock_refusal(error));
+    for (const auto& object : objects_of(update)) {
+      if (is_served) {
+        errors.erase(object);
+      } else if (http_status_in(error) == 500 && !may_lack_shard(record, update.invoke_time) &&
+                 !may_lack_funds(update, balances)) {
+        Errors& key = errors[object];
+        if (std::exchange(key.successes_at_last, successes) < successes)
+          key.updates.push_back(&update);
+      }
     }
   }
   for (const auto& [key, of_key] : errors) {
@@ -188,12 +249,12 @@ void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& re
     // The load may have moved on to other keys before this one could recover.
     const bool is_retired = last.invoke_time + min_time_stuck < *record.main_ended;
     if (last.invoke_time - first.invoke_time < (is_retired ? 5 : 1) * min_time_stuck) continue;
-    const bool is_lock = last.f == "acquire";
-    return add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
-                     fmt::format("unlike other {0}s, {0} {1} could not be {2} after {3}: {4}",
-                                 is_lock ? "lock" : "key", printable(key.to_string()),
-                                 is_lock ? "acquired" : "updated", seconds(first.invoke_time),
-                                 printable(error_for_users(last.error.value_or("")))));
+    const char* const noun = last.f == "acquire" ? "lock" : last.key ? "key" : "account";
+    return add_doubt(
+        verdict, {UnknownCause::undecided, possible_anomaly},
+        fmt::format("unlike other {0}s, {0} {1} could not be {2} after {3}: {4}", noun,
+                    printable(key.first.to_string()), key.second, seconds(first.invoke_time),
+                    printable(error_for_users(last.error.value_or("")))));
   }
 }
 
@@ -210,8 +271,7 @@ void doubt_declined_transfers(std::span<const Operation> operations, const RunRe
     } else if (one.f == "transfer" && last_read != nullptr &&
                is_declined_transfer(one.outcome, one.error) &&
                !may_lack_shard(record, one.invoke_time) &&
-               last_read->output.integer_or(one.input.field_or_nil("from").to_string(), 0) >=
-                   one.input.integer_or("amount", 0)) {
+               !may_lack_funds(one, &last_read->output)) {
       ++declined;
       last_declined = &one;
     }

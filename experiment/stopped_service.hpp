@@ -15,13 +15,18 @@ namespace faultrig {
 void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict);
 
+// Makes the verdict unknown if, without any disk fault, a read reports damaged data, or the last
+// updates get status 507 for another reason than a full store. Later writes may hide the former.
+void doubt_failed_storage(std::span<const Operation> operations, const RunRecord& record,
+                          Verdict& verdict);
+
 // Makes the verdict unknown if a node serves some updates after healing, but keeps returning server
 // errors that it did not return before the faults.
 void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord& record,
                           Verdict& verdict);
 
-// Makes the verdict unknown if the updates of one key or lock keep getting status 500, while those
-// of others succeed.
+// Makes the verdict unknown if the updates of one key, lock or account keep getting status 500,
+// while those of others succeed.
 void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& record,
                       Verdict& verdict);
 

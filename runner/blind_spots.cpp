@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string>
 
 #include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
+#include "harness/run/service.hpp"
+#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
@@ -93,11 +96,49 @@ void doubt_timestamped_ids(JudgedRun& run) {
   }
 }
 
+void note_watch_of_queue(JudgedRun& run) {
+  const auto verdict = std::ranges::find(run.judgement.verdicts, "total-queue", &Verdict::checker);
+  const auto operations = run.history.operations();
+  const auto first = std::ranges::find_if(
+      operations, [](const Operation& one) { return one.f == "dequeue" && !one.output.is_nil(); });
+  if (verdict == run.judgement.verdicts.end() || first == operations.end() || run.record.dropped ||
+      run.record.plan.workload_options.boolean("at_least_once", false)) {
+    return;
+  }
+  const Duration watched = operations.back().invoke_time - first->invoke_time;
+  run.record.hints.push_back(
+      fmt::format("watched for late duplicates for {} after the first delivery; a longer lease "
+                  "needs a longer run",
+                  seconds(watched)));
+}
+
+// Such a node may be a standby, so this is only a warning.
+void warn_of_idle_nodes(JudgedRun& run) {
+  constexpr std::size_t min_errors = 20;
+  std::set<std::string> working;
+  std::map<std::string, std::vector<const Operation*>> errors;
+  for (const Operation& one : run.history.operations()) {
+    if (one.outcome == Outcome::ok) working.insert(one.node);
+    if (one.error && http_status_in(*one.error) >= 500) errors[one.node].push_back(&one);
+  }
+  for (const auto& [node, failed] : errors) {
+    if (working.contains(node) || failed.size() < min_errors) continue;
+    const std::string error = failed.back()->error.value_or("");
+    if (mentions_role(error)) continue;
+    run.record.warnings.push_back(
+        fmt::format("{} never served a request, so unless it is a standby, check its setup; the "
+                    "last ended with {}",
+                    node, printable(error_for_users(error))));
+  }
+}
+
 }  // namespace
 
 void warn_of_blind_spots(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
   if (run.judgement.validity != Validity::valid || !plan.has_own_manifest()) return;
+  warn_of_idle_nodes(run);
+  note_watch_of_queue(run);
   if (plan.workload == "unique_ids") return doubt_timestamped_ids(run);
   std::string warning = plan.workload == "bank"      ? blind_spot_of_bank(run)
                         : plan.workload == "counter" ? blind_spot_of_counter(run)

@@ -52,6 +52,7 @@ Completion QueueCodec::reply(const Invocation& invocation, const Value& body) co
 
 WorkloadMaker read_queue_workload(const RunPlan& plan) {
   return [queue = read_queue_options(plan.workload_options), is_sifted = plan.keep_last.count() > 0,
+          is_long = plan.duration >= min_duration_for_watch,
           settings = read_workload_settings(plan, {"enqueue", "dequeue"})] {
     Workload workload;
     workload.is_hard_to_order = true;
@@ -65,7 +66,8 @@ WorkloadMaker read_queue_workload(const RunPlan& plan) {
     drain.quiet = queue.quiet;
     drain.patience = settings.settle;
     if (queue.is_drained && queue.within > Duration{}) {
-      drain_with_backlog(std::move(drain), queue.within, workload);
+      const Duration watch = is_long && !queue.at_least_once ? queue.within : Duration{};
+      drain_with_backlog(std::move(drain), queue.within, watch, workload);
     } else if (queue.is_drained) {
       workload.final = final_operations(std::move(drain));
     }

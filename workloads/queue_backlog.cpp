@@ -20,6 +20,7 @@ struct Backlog {
   std::set<Value> missing;  // acknowledged, and not dequeued
   std::set<Value> early;    // dequeued, and not acknowledged
   std::size_t unknown_dequeues = 0;
+  std::optional<Time> watch_until;
 };
 
 class BacklogCodec final : public ForwardingCodec {
@@ -60,7 +61,9 @@ class RepeatedDrain final : public Generator {
     const bool is_awaited =
         backlog_->missing.size() > backlog_->unknown_dequeues &&
         context.now < std::min(last_arrival_ + within_, *began_ + max_waits * within_);
-    if (!std::holds_alternative<Exhausted>(offer) || !is_awaited) return offer;
+    if (!std::holds_alternative<Exhausted>(offer) ||
+        !(is_awaited || context.now < backlog_->watch_until))
+      return offer;
     // A round's own quiet time starts again with each offer, so it could not outlast the short
     // extensions of the phase's time limit.
     round_ = final_operations(drain_);
@@ -88,13 +91,17 @@ class RepeatedDrain final : public Generator {
 
 }  // namespace
 
-void drain_with_backlog(FinalPhase drain, Duration within, Workload& workload) {
+void drain_with_backlog(FinalPhase drain, Duration within, Duration watch, Workload& workload) {
   const auto backlog = std::make_shared<Backlog>();
   workload.codec = std::make_unique<BacklogCodec>(std::move(workload.codec), backlog);
   workload.main = std::make_unique<OnEvent>(
-      std::move(workload.main), [backlog](const GeneratorEvent& happened) {
+      std::move(workload.main), [backlog, watch](const GeneratorEvent& happened) {
         const Event& event = happened.event;
         if (event.f == "dequeue" && event.type == EventType::info) ++backlog->unknown_dequeues;
+        if (event.f == "dequeue" && event.type == EventType::ok && !event.value.is_nil() &&
+            !backlog->watch_until) {
+          backlog->watch_until = event.time + watch;
+        }
       });
   workload.final = std::make_unique<RepeatedDrain>(std::move(drain), within, backlog);
   workload.final_wait = max_waits * within;

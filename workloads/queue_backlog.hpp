@@ -9,9 +9,13 @@
 
 namespace faultrig {
 
+// Shorter runs do not wait for late duplicates, so that searches and control runs stay quick.
+inline constexpr Duration min_duration_for_watch = std::chrono::seconds(24);
+
 // Makes the workload's final phase repeat `drain` while enqueued elements are missing, until
 // nothing has arrived for `within`. It also wraps the workload's codec and main generator, which
-// must already be set.
-void drain_with_backlog(FinalPhase drain, Duration within, Workload& workload);
+// must already be set. The drain is also repeated until `watch` after the load's first delivery,
+// since an element that was only leased comes back.
+void drain_with_backlog(FinalPhase drain, Duration within, Duration watch, Workload& workload);
 
 }  // namespace faultrig

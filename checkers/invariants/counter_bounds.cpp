@@ -204,7 +204,7 @@ class OneCounter {
     const Prefix& certain = ended_prefixes_[range.certain];
     const std::int64_t sum = options_.initial + certain.positive + certain.negative;
     if (range.certain == 0 && range.choices() > 0) {
-      return fmt::format("no add was certain when it began, and {} may have taken effect",
+      return fmt::format("it did not have to show any add yet, and {} may have taken effect",
                          count_of(range.choices(), "add"));
     }
     return fmt::format("{} was certain when it began, and {} more may have taken effect", sum,

@@ -45,6 +45,12 @@ bool mentions_login(std::string_view error) {
       {"session", "csrf", "token", "cookie", "logged in", "log in", "login"});
 }
 
+bool mentions_role(std::string_view error) {
+  return strings::contains_any(
+      strings::lower_case(std::string(error)),
+      {"leader", "primary", "master", "standby", "backup", "follower", "witness"});
+}
+
 bool is_unreadable_response(std::string_view error) {
   return (error.starts_with("malformed") && error_prefix(error) != "malformed-request") ||
          strings::contains_any(

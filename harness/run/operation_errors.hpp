@@ -24,6 +24,8 @@ bool is_refusal(std::string_view error);
 bool is_unavailable_error(std::string_view error);
 // Returns whether the error mentions a session, a token or a login.
 bool mentions_login(std::string_view error);
+// Returns whether the error speaks of a role such as leader or standby.
+bool mentions_role(std::string_view error);
 // Returns whether a response arrived, but was not what the client expects.
 bool is_unreadable_response(std::string_view error);
 // Returns the error without the code `crash` if a built-in client gave it, where it only means that

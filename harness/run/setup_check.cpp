@@ -120,7 +120,9 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   if (says("in place of nulls")) {
     return "Check the field that holds {element} in `client.add`, and the one that is read.";
   }
-  if (says("with a token")) return "Set `client.acquire_answer` to a whole number that increases.";
+  if (says("with a token")) {
+    return "Set `client.acquire_answer` to a whole number that increases, and stays below 2^63.";
+  }
   if (says("lacks RETURNING")) return "Have the statement return the value.";
   if (says("expected one row")) return "Select the column itself, without an aggregate.";
   if (says("row IDs")) {

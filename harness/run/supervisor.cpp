@@ -434,8 +434,9 @@ void Supervisor::explain_exit(Node& node) {
 }
 
 void Supervisor::schedule_restart(Node& node, ExitCause cause, Duration lifetime) {
+  const bool is_recycled = cause == ExitCause::allowed && node.has_served;
   const bool failed_to_start =
-      !node.is_between_runs &&
+      !node.is_between_runs && !is_recycled &&
       (node.faults.is_starting || (node.is_restarted && !(node.has_served && node.is_service) &&
                                    lifetime < startup_time_.value_or(Duration{})));
   if (recovery_began_ && cause == ExitCause::crash) ++node.crashes_in_recovery;

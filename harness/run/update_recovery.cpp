@@ -44,6 +44,7 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
     return;
   }
   if (updating_.erase(event.process) == 0) return;
+  note_kind_on_node(event, period);
   const bool is_server_error = http_status_in(event.error.value_or("")) / 100 == 5;
   if (is_server_error && period == Period::before_faults && ever_served_.contains(event.node)) {
     erred_before_faults_.insert(event.node);
@@ -78,6 +79,23 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
   }
 }
 
+void UpdateRecovery::note_kind_on_node(const Event& event, Period period) {
+  NodesOfKind& nodes = kinds_[event.f];
+  const bool is_served = shows_service(event) || is_out_of_capacity(event);
+  if (period != Period::before_faults) {
+    if (is_served) {
+      nodes.failing.erase(event.node);
+    } else if (nodes.served_before_faults.size() > 1 &&
+               nodes.served_before_faults.contains(event.node)) {
+      nodes.failing.insert(event.node);
+    }
+  } else if (is_served && !refuses_every_update(event)) {
+    nodes.served_before_faults.insert(event.node);
+  } else {
+    nodes.served_before_faults.erase(event.node);
+  }
+}
+
 std::vector<NodeName> UpdateRecovery::unsteady() const {
   std::vector<NodeName> nodes;
   for (const auto& [node, updates] : updates_since_error_) {
@@ -97,8 +115,10 @@ std::vector<NodeName> UpdateRecovery::awaited() const {
   if (served_after_healing_.empty()) return {ever_served_.begin(), ever_served_.end()};
   std::vector<NodeName> nodes;
   if (served_before_faults_.size() > 1) {
-    std::ranges::set_difference(served_before_faults_, served_after_healing_,
-                                std::back_inserter(nodes));
+    std::ranges::copy_if(served_before_faults_, std::back_inserter(nodes), [&](const auto& node) {
+      const auto fails = [&](const auto& kind) { return kind.second.failing.contains(node); };
+      return !served_after_healing_.contains(node) || std::ranges::any_of(kinds_, fails);
+    });
   }
   if (nodes.empty() && !awaited_kinds_.empty()) {
     return {served_after_healing_.begin(), served_after_healing_.end()};

@@ -32,7 +32,7 @@ class UpdateRecovery {
   // Returns the nodes that have yet to serve an update after healing. Until some node has, these
   // are all that ever served one. After that, they are the remaining nodes that served updates
   // before the first fault, if several did, which excludes standbys. Finally, nodes that serve one
-  // kind of update must serve every kind that worked before.
+  // kind of update must serve every kind that worked before, each for itself if several did.
   std::vector<NodeName> awaited() const;
   // The nodes that have served an update since healing, but keep returning server errors too, as
   // when a pool has kept some dead connections. One that did so before the faults is left out.
@@ -44,6 +44,12 @@ class UpdateRecovery {
   bool has_recovered() const { return !served_after_healing_.empty() && awaited_kinds_.empty(); }
 
  private:
+  void note_kind_on_node(const Event& event, Period period);
+
+  struct NodesOfKind {
+    std::set<NodeName> served_before_faults, failing;
+  };
+  std::map<std::string, NodesOfKind> kinds_;
   std::set<ProcessId> updating_;
   bool declines_writes_ = false;         // even before the first fault
   std::set<std::string> awaited_kinds_;  // these succeeded before the first fault

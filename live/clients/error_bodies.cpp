@@ -146,6 +146,13 @@ bool reports_failed_lookup(const std::string& text) {
               "locked", "leader", "quorum", "refused", "try again"});
 }
 
+bool reports_startup(const std::string& text) {
+  return !mentions_not_found(text) &&
+         strings::contains_any(
+             strings::lower_case(text),
+             {"is starting", "starting up", "still starting", "warming up", "initializing"});
+}
+
 bool reports_no_value(const std::string& text) {
   if (!strings::contains_any(text, {"false", "empty"})) return false;
   try {

@@ -16,6 +16,8 @@ bool reports_failure(const std::string& text);
 // Returns whether the body is a failure envelope, such as {"ok": false}, that names an outage. Any
 // other failure may only mean that a key does not exist.
 bool reports_failed_lookup(const std::string& text);
+// Matches the text of a server that is still starting, unless it also says that nothing was found.
+bool reports_startup(const std::string& text);
 // Matches a flag such as {"found": false}, next to which the value is only a placeholder.
 bool reports_no_value(const std::string& text);
 // Matches a soft-deleted row, which has {"deleted": true} or a time in "deleted_at".

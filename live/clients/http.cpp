@@ -288,6 +288,9 @@ class HttpConversation final : public ProtocolSession {
         meaning == ResponseClass::unknown) {
       return rejection(ErrorCode::precondition_failed, answer);
     }
+    if (meaning == ResponseClass::missing && reports_startup(answer.body)) {
+      return rejection(ErrorCode::temporarily_unavailable, answer);
+    }
     if (meaning != ResponseClass::done) return rejection(error_of(meaning), answer);
     if (type == "transfer" && reports_lack_of_funds(answer.body)) {
       return rejection(ErrorCode::precondition_failed, answer);
@@ -315,6 +318,8 @@ class HttpConversation final : public ProtocolSession {
       if (reports_failed_lookup(answer.body)) return rejection(ErrorCode::crash, answer);
       Value value = value_in(answer.body, type);
       if (settings_.workload == "delete" && reports_deleted_row(answer.body)) value = Value();
+      if (type == "acquire" && value == Value(-1))
+        return rejection(ErrorCode::precondition_failed, answer);
       const bool is_placeholder = value == Value(0) || value == Value(-1) || value == Value("");
       if (is_placeholder && may_find_nothing(type) && reports_no_value(answer.body))
         value = Value();

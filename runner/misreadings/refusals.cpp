@@ -116,7 +116,8 @@ std::set<std::string> marks_of(const std::string& response) {
       continue;
     }
     if (word.empty()) continue;
-    if (word == "true" || word == "false" || word == "null" || word == "0") {
+    const bool is_code = word == "0" || (word.size() == 2 && word.starts_with('-'));
+    if (word == "true" || word == "false" || word == "null" || is_code) {
       marks.insert(fmt::format("{}:{}", previous, word));
     } else if (word.find_first_of("0123456789") == std::string::npos) {
       marks.insert(word);
@@ -271,6 +272,31 @@ std::string explain_by_error_codes(const InvalidRun& run) {
       "{}, but they may be errors; name a field that only successes have in `client.{}_answer`, or "
       "have the server send an error status",
       describe_group(errors, run), run.operation_of(*errors.front()).f);
+}
+
+// A proxy or an application server sends a 404 of its own until the application is deployed.
+std::string explain_by_other_404(const InvalidRun& run) {
+  if (!run.responses().contains("read")) return "";
+  const auto is_page = [](const SuccessResponse& one) {
+    return strings::contains_any(strings::lower_case(one.text),
+                                 {"<!doctype", "<html", "page not found", "no route", "backend"});
+  };
+  bool has_usual_form = false;
+  ResponseGroup pages;
+  for (const SuccessResponse& read : run.responses().at("read")) {
+    if (!run.operation_of(read).output.is_nil()) continue;
+    if (run.precedes_faults(read)) {
+      has_usual_form = !is_page(read);
+    } else if (is_page(read)) {
+      pages.push_back(&read);
+    }
+  }
+  if (!has_usual_form || pages.empty() ||
+      recheck_with(Outcome::info, pages, run) != Validity::valid)
+    return "";
+  return describe_group(pages, run) +
+         ", but a missing key got another response before the faults; have the server send status "
+         "503 while it starts";
 }
 
 // A lock may respond with its holder, and a compare-and-set with the value that it has found.

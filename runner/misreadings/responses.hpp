@@ -68,6 +68,9 @@ std::string explain_by_error_codes(const InvalidRun& run);
 // Returns advice if the anomaly disappears when an acquire or a cas counts as failed wherever a
 // field of its response differs from the request, and otherwise "".
 std::string explain_by_current_state(const InvalidRun& run);
+// Returns advice if the anomaly disappears without the reads that got a generic 404 page, unlike
+// the reads of missing keys before the faults, and otherwise "".
+std::string explain_by_other_404(const InvalidRun& run);
 // Returns advice if every request of one kind got an HTML page, as from a wrong path, and the
 // anomaly disappears when they count as failed, and otherwise "".
 std::string explain_by_fallback_page(const InvalidRun& run);

@@ -284,9 +284,26 @@ bool uses_field(const TargetManifest& manifest, const RunPlan& plan, const std::
   });
 }
 
+// A template that was copied and not edited would look like a system that ignores updates.
+void refuse_copied_template(const TargetManifest& manifest, const RunPlan& plan) {
+  const std::string copy = plan.workload == "delete"    ? "delete"
+                           : plan.workload == "counter" ? "add"
+                           : plan.workload == "lock"    ? "release"
+                                                        : "";
+  const std::string original = copy == "release" ? "acquire" : "read";
+  const std::string text = request_template(manifest, plan, copy);
+  if (text.empty() || text != request_template(manifest, plan, original)) return;
+  const Options client = live::merged_client_options(manifest.client, plan.client_options);
+  if (client.has(copy + "_headers") || client.has(original + "_headers")) return;
+  throw client.error(copy,
+                     fmt::format("`client.{}` is the same request as `client.{}`", copy, original),
+                     "check its method and its path");
+}
+
 // Without its key or value, a request would make a correct system look wrong.
 void fit_to_templates(const TargetManifest& manifest, RunPlan& plan) {
   if (!plan.workload_script.empty()) return;
+  refuse_copied_template(manifest, plan);
   const auto expect = [&](const std::string& operation, const std::string& field) {
     if (uses_field(manifest, plan, operation, field)) return;
     throw live::merged_client_options(manifest.client, plan.client_options)

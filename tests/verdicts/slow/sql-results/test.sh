@@ -18,5 +18,5 @@ sed -i 's/^no_rows = .*/no_rows = "SELECT EXISTS (SELECT FROM kv WHERE k < 0)"/'
 run 254
 expect_output 'always returns a row'
 sed -i 's/^no_rows = .*/no_rows = "SELECT 7"/' target.toml
-run 1
+run 2
 expect_output 'before the first request'

@@ -8,7 +8,8 @@ from json_http import serve
 lock, requests, values, owners = threading.Lock(), itertools.count(1), {}, {}
 balances = [13] * 4 + [12] * 4
 releases = itertools.count(1)
-last_broken = {"stuck": 10**9, "recovers": 200, "plain": 0}[sys.argv[1]]
+mode = sys.argv[1]
+last_broken = {"stuck": 10**9, "recovers": 200}.get(mode, 0)
 
 
 def route(method, path, body):
@@ -23,7 +24,7 @@ def route(method, path, body):
             return 200, values.get(words[0])
         if kind == "take":
             if words[0] in owners:
-                return 409, None
+                return (200, int(mode)) if mode.startswith("-") else (409, None)
             owners[words[0]] = words[1]
             return 200, number
         if kind == "free":
@@ -32,6 +33,10 @@ def route(method, path, body):
             return (200, owners.clear()) if next(releases) % 20 == 0 else (403, None)
         if kind == "transfer":
             source, target, amount = map(int, words)
+            if mode == "frozen" and source == 3 and number > 60:
+                return 500, "the row is locked"
+            if mode == "raises" and balances[source] < amount:
+                return 500, "a constraint is violated"
             if is_broken or balances[source] < amount:
                 return 409, "declined"
             balances[source] -= amount

@@ -15,3 +15,9 @@ expect_exit 2 "${run[@]}" -w lock --set 'client.release=POST /free/{owner}/{key}
 expect_output 'stayed taken'
 expect_exit 2 "${run[@]}" -w lock --set 'client.release=POST /stray/{key}/{owner}'
 expect_output "stayed taken after its holder's release was rejected"
+expect_exit 0 "${run[@]}" -w lock --set 'target.mode="-1"'
+expect_exit 2 "${run[@]}" -w lock --set 'target.mode="-2"'
+expect_output 'may be refusals'
+expect_exit 2 "${run[@]}" "${bank[@]}" --set target.mode=frozen
+expect_output 'account 3 could not be debited'
+expect_exit 0 "${run[@]}" "${bank[@]}" --set target.mode=raises
