@@ -64,10 +64,12 @@ Duration longest_with_majority(std::span<const FaultRecord> faults, const Names&
       if (fault.started > from || fault.ended.value_or(Time::max()) <= from) continue;
       is_any = true;
       damage.add(damage_of(fault, nodes));
-      // A single node has links only to its clients, and cannot do without its disk.
+      // A single node has links only to its clients, cannot do without its disk, and may be
+      // starting for all of a rolling restart.
       const FaultDescription* const known = find_fault(fault.kind);
       if (nodes.size() == 1 && known != nullptr &&
-          (known->subject == FaultSubject::links || known->subject == FaultSubject::disks)) {
+          (known->subject == FaultSubject::links || known->subject == FaultSubject::disks ||
+           fault.kind == "restart")) {
         damage.held.insert(nodes.front());
       }
     }

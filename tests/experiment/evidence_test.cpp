@@ -118,6 +118,10 @@ TEST(JudgeService, SilenceUnderFaultsIsAGapOnlyWhereAMajorityWasLeft) {
   ring.started = seconds(2);
   run.record.faults = {ring};
   EXPECT_EQ(gaps(run), Reasons{});
+  run.record.nodes.resize(1);
+  run.record.faults = {kill_of({"n1"}, 2, 6)};
+  run.record.faults.front().kind = "restart";
+  EXPECT_EQ(gaps(run), Reasons{}) << "the only node may have been starting";
 }
 
 TEST(JudgeService, ANodeThatNeverAnsweredIsAGapUnlessFaultsKeptItAway) {
