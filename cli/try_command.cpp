@@ -60,8 +60,10 @@ std::string advice_on_value(const Value& expected, const Value& read, bool is_ht
            "for a list.";
   }
   if (expected.is_nil()) {
-    return fmt::format("Where there is no value, the response must be null or {}.",
-                       is_http ? "status 404" : "error 20");
+    return fmt::format(
+        "Where there is no value, the response must be null or {}. After a delete, check that "
+        "request too.",
+        is_http ? "status 404" : "error 20");
   }
   return "Check that both requests address the same data, and that the value is sent in the form "
          "that the system expects. If the system applies writes asynchronously, this is a real "

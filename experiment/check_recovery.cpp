@@ -335,12 +335,18 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     blame_setup(verdict, "the system limits the clients' rate; raise that limit for the test");
   }
   const bool lacks_only_updates = is_only_unserved && !recovery.unserved_since &&
-                                  recovery.unresponsive.empty() && recovery.refusing.empty();
-  if (lacks_only_updates && !recovery.without_updates.empty() && last != operations.rend() &&
-      last->invoke_time >= record.connected && is_throttled(*last)) {
+                                  recovery.unresponsive.empty() && recovery.refusing.empty() &&
+                                  !recovery.without_updates.empty() && last != operations.rend() &&
+                                  last->invoke_time >= record.connected;
+  if (lacks_only_updates && is_throttled(*last)) {
     blame_setup(verdict,
                 "updates stayed rate-limited after healing; if that limit is intended, raise it "
                 "for the test");
+  }
+  if (lacks_only_updates && http_status_in(last->error.value_or("")) == 202) {
+    blame_setup(verdict,
+                "updates get status 202 after healing; if that means that they have taken effect, "
+                "add it to `client.done`");
   }
   excuse_starvation(verdict, record);
   if (is_slow) {

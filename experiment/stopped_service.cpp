@@ -32,19 +32,30 @@ bool is_users_random_load(const RunRecord& record) {
 
 constexpr int insufficient_storage = 507;
 
-// That status usually means a full store, which is no bug, unless its text gives another reason.
-bool is_storage_failure(const Operation& update) {
-  const std::string error = strings::lower_case(update.error.value_or(""));
-  return http_status_in(error) == insufficient_storage && !strings::trim(error).ends_with(':') &&
-         !strings::contains_any(error, {"quota", "full", "space", "insufficient", "limit", "memory",
-                                        "capacity", "too ", "exceed", "max"});
+bool mentions_capacity(const Operation& update) {
+  return strings::contains_any(strings::lower_case(update.error.value_or("")),
+                               {"quota", "full", "space", "insufficient", "limit", "memory",
+                                "capacity", "too ", "exceed", "max"});
 }
 
+// That status usually means a full store, which is no bug, unless its text gives another reason.
+bool is_storage_failure(const Operation& update) {
+  const std::string error = update.error.value_or("");
+  return http_status_in(error) == insufficient_storage && !strings::trim(error).ends_with(':') &&
+         !mentions_capacity(update);
+}
+
+// Whether it failed for another reason than its own condition or a full store.
 bool is_broken_update(const Operation& update) {
   const std::string error = update.error.value_or("");
   const int status = http_status_in(error);
-  return transport_failure_of(error) || (status >= 500 && status != insufficient_storage) ||
-         (status == 0 && update.outcome == Outcome::info);
+  if (status == insufficient_storage || error_prefix(error) == cut_off_word) return false;
+  if (transport_failure_of(error) || status >= 500 ||
+      (status == 0 && update.outcome == Outcome::info)) {
+    return true;
+  }
+  const bool is_declined = error_prefix(error) == "precondition-failed";
+  return !mentions_capacity(update) && (inserts_new_item(update.f) || !is_declined);
 }
 
 // Returns the key of an update, or both sides of a transfer, each with the word for what is done.
@@ -78,28 +89,39 @@ bool may_lack_shard(const RunRecord& record, Time at) {
 void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict) {
   if (!is_users_random_load(record) || !record.faults.empty()) return;
-  const Operation *last_success = nullptr, *last_failure = nullptr;
-  std::size_t failures = 0;
+  struct Streak {
+    const Operation *last_success = nullptr, *last_failure = nullptr;
+    std::size_t failures = 0;
+
+    void add(const Operation& update) {
+      if (update.outcome == Outcome::ok) {
+        *this = {&update};
+      } else if (is_broken_update(update)) {
+        last_failure = &update;
+        ++failures;
+      }
+    }
+  };
+  std::map<std::string, Streak> streaks;  // "" has all updates; kinds without a condition their own
   for (const Operation& update : operations) {
     if (!role_of(update.f).changes || update.invoke_time >= record.main_ended) continue;
-    if (update.outcome == Outcome::ok) {
-      last_success = &update;
-      failures = 0;
-    } else if (is_broken_update(update) &&
-               error_prefix(update.error.value_or("")) != cut_off_word) {
-      last_failure = &update;
-      ++failures;
+    streaks[""].add(update);
+    if (inserts_new_item(update.f) || (update.f == "write" && record.plan.workload != "fencing")) {
+      streaks[update.f].add(update);
     }
   }
-  if (last_success == nullptr || failures < min_failed_updates) return;
-  const Duration silence = last_failure->invoke_time - last_success->invoke_time;
-  if (silence < std::max<Duration>(record.plan.duration / 4, 2 * record.plan.timeout)) return;
-  add_doubt(
-      verdict, {UnknownCause::undecided, possible_anomaly},
-      fmt::format(
-          "updates stopped at {} without any fault: the {} after that failed, the last with {}",
-          seconds(last_success->invoke_time), failures,
-          printable(error_for_users(last_failure->error.value_or("")))));
+  for (const auto& [kind, streak] : streaks) {
+    if (streak.last_success == nullptr || streak.failures < min_failed_updates) continue;
+    const Duration silence = streak.last_failure->invoke_time - streak.last_success->invoke_time;
+    if (silence < std::max<Duration>(record.plan.duration / 4, 2 * record.plan.timeout)) continue;
+    return add_doubt(
+        verdict, {UnknownCause::undecided, possible_anomaly},
+        fmt::format(
+            "{} stopped at {} without any fault: the {} after that failed, the last with {}",
+            kind.empty() ? "updates" : fmt::format("`{}` requests", kind),
+            seconds(streak.last_success->invoke_time), streak.failures,
+            printable(error_for_users(streak.last_failure->error.value_or("")))));
+  }
 }
 
 void doubt_failed_storage(std::span<const Operation> operations, const RunRecord& record,

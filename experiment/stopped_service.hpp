@@ -10,8 +10,9 @@
 
 namespace faultrig {
 
-// Makes the verdict unknown if a run without faults ended with a long period in which every update
-// hung or got a server error. After faults, the recovery check waits for updates instead.
+// Makes the verdict unknown if a run without faults ended with a long period in which every update,
+// or every one of a kind without a condition, hung or got an error. After faults, the recovery
+// check waits for updates instead.
 void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict);
 

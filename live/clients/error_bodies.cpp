@@ -140,10 +140,10 @@ bool mentions_not_found(const std::string& text) {
 
 bool reports_failed_lookup(const std::string& text) {
   return reports_failure(text) && !mentions_not_found(text) &&
-         strings::contains_any(
-             strings::lower_case(text),
-             {"unavailable", "connect", "timeout", "timed out", "busy", "internal", "database",
-              "locked", "leader", "quorum", "refused", "try again"});
+         strings::contains_any(strings::lower_case(text),
+                               {"unavailable", "connect", "timeout", "timed out", "busy",
+                                "internal", "database", "locked", "leader", "quorum", "refused",
+                                "try again", "too many", "rate limit", "throttl", "overload"});
 }
 
 bool reports_startup(const std::string& text) {

@@ -236,6 +236,31 @@ bool accepts_every_cas(std::span<const Operation> operations) {
   return accepted >= 2 * min_reads;
 }
 
+bool are_reads_constant(std::span<const Operation> operations) {
+  std::multiset<Value> results;
+  for (const Operation& one : operations) {
+    if (has_read_value(one)) results.insert(one.output);
+  }
+  return std::ssize(results) >= min_reads && *results.begin() == *results.rbegin();
+}
+
+// Whether deletes were acknowledged, but no key that had shown a value was ever read as missing.
+bool ignores_deletes(std::span<const Operation> operations) {
+  std::map<std::optional<Value>, Time> filled;
+  int deletes = 0;
+  for (const Operation& one : operations) {
+    if (one.outcome != Outcome::ok) continue;
+    if (one.f == "delete") ++deletes;
+    if (has_read_value(one)) {
+      filled.try_emplace(one.key, ended_at(one));
+    } else if (one.f == "read" && filled.contains(one.key) &&
+               filled.at(one.key) < one.invoke_time) {
+      return false;
+    }
+  }
+  return deletes >= min_reads;
+}
+
 }  // namespace
 
 std::string possible_template_mistake(const Report& report, const Verdict& verdict) {
@@ -294,6 +319,15 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
         "No read from {} ever returned any data. Replication may never have started; check its "
         "addresses and credentials, and the nodes' logs.",
         listed(nodes));
+  }
+  if (verdict.checker == "deleted" && ignores_deletes(report.operations)) {
+    return "No delete ever removed a value. Either the system ignores them, or `client.delete` has "
+           "a wrong method or path.";
+  }
+  if (report.record->plan.workload == "bank" &&
+      (is_about_reads || verdict.checker == "transfers") && are_reads_constant(report.operations)) {
+    return "The balances never changed. Either the bank ignores transfers, or the requests under "
+           "[client] have a wrong field, path or query.";
   }
   if (verdict.checker == "transfers" && are_banks_separate(report.operations)) {
     return "Each node ends with different balances. If they are separate banks, set `nodes = 1` or "

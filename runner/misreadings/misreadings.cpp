@@ -36,19 +36,33 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
     violated.push_back(checker->get());
   }
   const InvalidRun invalid(run, transcript, client, std::move(violated));
-  for (const auto explain : {explain_by_formatted_values, explain_by_other_field,
-                             explain_by_other_column,     explain_by_key_column,
-                             explain_by_first_column,     explain_by_reported_count,
-                             explain_by_ignored_amount,   explain_by_ignored_filter,
-                             explain_by_ignored_field,    explain_by_batches,
-                             explain_by_time_window,      explain_by_unordered_rows,
-                             explain_by_refusals,         explain_by_error_codes,
-                             explain_by_other_404,        explain_by_current_state,
-                             explain_by_fallback_page,    explain_by_missing_owner,
-                             explain_by_swapped_accounts, explain_by_row_order,
-                             explain_by_other_payload,    explain_by_misdirected_releases,
-                             explain_by_own_results,      explain_by_silent_transfers,
-                             explain_by_cursor,           explain_by_pairs}) {
+  for (const auto explain : {explain_by_formatted_values,
+                             explain_by_other_field,
+                             explain_by_other_column,
+                             explain_by_key_column,
+                             explain_by_first_column,
+                             explain_by_reported_count,
+                             explain_by_ignored_amount,
+                             explain_by_ignored_filter,
+                             explain_by_ignored_field,
+                             explain_by_batches,
+                             explain_by_time_window,
+                             explain_by_unordered_rows,
+                             explain_by_refusals,
+                             explain_by_error_codes,
+                             explain_by_unusual_empty_reads,
+                             explain_by_constant_balances,
+                             explain_by_current_state,
+                             explain_by_fallback_page,
+                             explain_by_missing_owner,
+                             explain_by_swapped_accounts,
+                             explain_by_row_order,
+                             explain_by_other_payload,
+                             explain_by_misdirected_releases,
+                             explain_by_own_results,
+                             explain_by_silent_transfers,
+                             explain_by_cursor,
+                             explain_by_pairs}) {
     const std::string explanation = explain(invalid);
     if (explanation.empty()) continue;
     return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);

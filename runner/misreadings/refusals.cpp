@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <functional>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -207,6 +208,39 @@ ResponseGroup not_echoing(const std::string& path, const std::vector<SuccessResp
   return is_echo ? others : ResponseGroup();
 }
 
+bool is_empty_result(const Value& result) {
+  return result.is_nil() || result == Value(0) || result == Value::list({});
+}
+
+// Returns the marks of reads with a value, and those of most reads that preceded their key's first
+// update. Without the latter, nothing shows how the server says that it has no value.
+std::optional<std::set<std::string>> usual_marks_of_reads(const InvalidRun& run) {
+  std::map<std::optional<Value>, std::int64_t> first_updates;
+  for (const Operation& one : run.copy_of_operations()) {
+    if (one.f != "read" && one.outcome == Outcome::ok)
+      first_updates.try_emplace(one.key, one.completed_at);
+  }
+  std::set<std::string> usual;
+  std::map<std::string, int> early_marks;
+  int early_reads = 0;
+  for (const SuccessResponse& response : run.responses().at("read")) {
+    const Operation& read = run.operation_of(response);
+    const auto first = first_updates.find(read.key);
+    if (!is_empty_result(read.output)) {
+      usual.merge(marks_of(response.text));
+    } else if (!response.text.empty() &&
+               (first == first_updates.end() || read.invoked_at < first->second)) {
+      ++early_reads;
+      for (const std::string& mark : marks_of(response.text)) ++early_marks[mark];
+    }
+  }
+  if (early_reads == 0) return std::nullopt;
+  for (const auto& [mark, count] : early_marks) {
+    if (2 * count >= early_reads) usual.insert(mark);
+  }
+  return usual;
+}
+
 }  // namespace
 
 // Some responses to one kind of update share a word or a flag that the others lack.
@@ -274,29 +308,27 @@ std::string explain_by_error_codes(const InvalidRun& run) {
       describe_group(errors, run), run.operation_of(*errors.front()).f);
 }
 
-// A proxy or an application server sends a 404 of its own until the application is deployed.
-std::string explain_by_other_404(const InvalidRun& run) {
+// A proxy sends a 404 of its own while the application is down, and an error may have a null value.
+std::string explain_by_unusual_empty_reads(const InvalidRun& run) {
   if (!run.responses().contains("read")) return "";
-  const auto is_page = [](const SuccessResponse& one) {
-    return strings::contains_any(strings::lower_case(one.text),
-                                 {"<!doctype", "<html", "page not found", "no route", "backend"});
-  };
-  bool has_usual_form = false;
-  ResponseGroup pages;
+  const std::optional<std::set<std::string>> usual = usual_marks_of_reads(run);
+  if (!usual) return "";
+  ResponseGroup unusual;
   for (const SuccessResponse& read : run.responses().at("read")) {
-    if (!run.operation_of(read).output.is_nil()) continue;
-    if (run.precedes_faults(read)) {
-      has_usual_form = !is_page(read);
-    } else if (is_page(read)) {
-      pages.push_back(&read);
+    if (!is_empty_result(run.operation_of(read).output)) continue;
+    std::string new_words;
+    for (const std::string& mark : marks_of(read.text)) {
+      if (!usual->contains(mark) && !strings::contains(mark, ":")) new_words += mark + " ";
     }
+    const bool admits_loss = strings::contains_any(
+        strings::lower_case(new_words),
+        {"expire", "evict", "delet", "gone", "cache", "stale", "replica", "fallback"});
+    if (!new_words.empty() && !admits_loss) unusual.push_back(&read);
   }
-  if (!has_usual_form || pages.empty() ||
-      recheck_with(Outcome::info, pages, run) != Validity::valid)
-    return "";
-  return describe_group(pages, run) +
-         ", but a missing key got another response before the faults; have the server send status "
-         "503 while it starts";
+  if (unusual.empty() || recheck_with(Outcome::info, unusual, run) != Validity::valid) return "";
+  return describe_group(unusual, run) +
+         ", but reads before the first update got another response; if these are errors, have the "
+         "server send status 503";
 }
 
 // A lock may respond with its holder, and a compare-and-set with the value that it has found.

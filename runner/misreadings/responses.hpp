@@ -68,9 +68,9 @@ std::string explain_by_error_codes(const InvalidRun& run);
 // Returns advice if the anomaly disappears when an acquire or a cas counts as failed wherever a
 // field of its response differs from the request, and otherwise "".
 std::string explain_by_current_state(const InvalidRun& run);
-// Returns advice if the anomaly disappears without the reads that got a generic 404 page, unlike
-// the reads of missing keys before the faults, and otherwise "".
-std::string explain_by_other_404(const InvalidRun& run);
+// Returns advice if the anomaly disappears without the empty reads whose responses have words that
+// those of ordinary reads lack, and otherwise "".
+std::string explain_by_unusual_empty_reads(const InvalidRun& run);
 // Returns advice if every request of one kind got an HTML page, as from a wrong path, and the
 // anomaly disappears when they count as failed, and otherwise "".
 std::string explain_by_fallback_page(const InvalidRun& run);
@@ -78,6 +78,9 @@ std::string explain_by_fallback_page(const InvalidRun& run);
 // Returns advice if the anomaly disappears when results are taken from another field of the
 // responses, and otherwise "". See wrong_fields.cpp.
 std::string explain_by_other_field(const InvalidRun& run);
+// Returns advice if a bank's balances never change, while another number in its rows goes up and
+// down, and otherwise "".
+std::string explain_by_constant_balances(const InvalidRun& run);
 // Returns advice if reads list many rows but few of the added elements, which suggests the wrong
 // column, and otherwise "".
 std::string explain_by_other_column(const InvalidRun& run);

@@ -145,6 +145,26 @@ std::string explain_by_other_field(const InvalidRun& run) {
   return "";
 }
 
+std::string explain_by_constant_balances(const InvalidRun& run) {
+  if (run.record().plan.workload != "bank" || !run.responses().contains("read")) return "";
+  const std::vector<SuccessResponse>& reads = run.responses().at("read");
+  std::map<std::string, std::vector<Value>> numbers;
+  for (const SuccessResponse& read : reads) {
+    if (run.operation_of(read).output != run.operation_of(reads.front()).output) return "";
+    for (const auto& [path, value] : read.fields) {
+      if (value.is_integer() && strings::contains(path, "0") && !is_name_of_time(path))
+        numbers[path].push_back(value);
+    }
+  }
+  for (const auto& [path, values] : numbers) {
+    if (std::is_sorted(values.begin(), values.end())) continue;
+    return fmt::format(
+        "`client.answer` seems to name the wrong field: its balances never change, but `{}` does",
+        shown(path));
+  }
+  return "";
+}
+
 // The list grows with the updates, but holds something other than their elements.
 std::string explain_by_other_column(const InvalidRun& run) {
   constexpr std::size_t min_rows = 10, one_element_in = 5;

@@ -19,9 +19,13 @@ def route(method, path, body):
         if kind == "keys":
             if method == "PUT" and is_broken and words[0] == "1":
                 return 500, "the row is locked"
+            if method == "PUT" and mode in ("closed", "full") and number > 60:
+                return 400, f"the database is {mode}"
             if method == "PUT":
                 values[words[0]] = body
             return 200, values.get(words[0])
+        if kind == "rows":
+            return 200, [{"now": now, "was": 13 - i // 4} for i, now in enumerate(balances)]
         if kind == "take":
             if words[0] in owners:
                 return (200, int(mode)) if mode.startswith("-") else (409, None)

@@ -21,3 +21,10 @@ expect_output 'may be refusals'
 expect_exit 2 "${run[@]}" "${bank[@]}" --set target.mode=frozen
 expect_output 'account 3 could not be debited'
 expect_exit 0 "${run[@]}" "${bank[@]}" --set target.mode=raises
+expect_exit 2 "${run[@]}" --set target.mode=closed
+expect_output 'Updates stopped at'
+expect_exit 0 "${run[@]}" --set target.mode=full
+expect_exit 2 "${run[@]}" -w bank --settle 2s --set 'client.read=GET /rows' --set 'client.answer=*.was'
+expect_output 'its balances never change, but .0.now. does'
+expect_exit 1 "${run[@]}" -w delete --settle 2s --set 'client.delete=POST /keys/{key}'
+expect_output 'No delete ever removed a value'

@@ -25,6 +25,8 @@ def apply(method, key, body):
             return 404, "The application is starting"
         if mode == "deploys" and is_starting:
             return 404, "<html>Not Found</html>"
+        if mode == "throttles" and is_starting:
+            return 404, {"wait": 1}
         if mode == "corrupts" and value and key not in rewritten and is_starting:
             return 500, "checksum mismatch"
         if mode == "forgets" and key not in rewritten:
@@ -37,7 +39,7 @@ def apply(method, key, body):
     Path("next").write_text(str(body[-1]))
     os.replace("next", file)
     rewritten.add(key)
-    return 200, None
+    return 202 if mode == "defers" else 200, None
 
 
 def route(method, path, body):

@@ -11,7 +11,11 @@ PLAN
 }
 run 0 starts
 run 2 deploys
-expect_output 'a missing key got another response'
+expect_output 'first update got another response'
+run 2 throttles
+expect_output 'first update got another response'
+run 2 defers
+expect_output 'get status 202 after healing'
 run 1 forgets
 run 2 corrupts
 expect_output 'A read reported damaged data'
