@@ -147,7 +147,13 @@ bool stops_at_same_length(const Trial& trial, const Arrivals& original, const Ru
   RunPlan plan = measuring_plan(plain, restart + load_after_restart);
   plan.fault_script = {script_step_of("kill-all", restart, milliseconds(100))};
   const Trial control = make(std::move(plan), "that shows whether the list has a page size");
-  return is_complete(control) && arrivals_in(control).max_length == original.max_length;
+  if (!is_complete(control)) return false;
+  const Arrivals again = arrivals_in(control);
+  // A page that is limited in bytes holds about as many. It must have been full before the restart.
+  const auto [shorter, longer] = std::minmax(again.max_length, original.max_length);
+  return shorter == longer ||
+         (20 * (longer - shorter) <= longer && again.has_stopped() &&
+          since_start(control, again.full_since) + std::chrono::seconds(1) < restart);
 }
 
 // Repeats the faults and then sets the clocks ahead. Returns whether all jobs that the faults left

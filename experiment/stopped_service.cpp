@@ -30,7 +30,7 @@ bool is_users_random_load(const RunRecord& record) {
          record.plan.workload_script.empty();
 }
 
-constexpr int insufficient_storage = 507;
+constexpr int locked_status = 423, insufficient_storage = 507;
 
 bool mentions_capacity(const Operation& update) {
   return strings::contains_any(strings::lower_case(update.error.value_or("")),
@@ -246,6 +246,7 @@ void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& re
   };
   std::map<std::pair<Value, std::string>, Errors> errors;
   int successes = 0;
+  const FaultWindows faults(record.faults);
   const Value* balances = nullptr;
   for (const Operation& update : operations) {
     if (update.f == "read" && update.output.is_map()) balances = &update.output;
@@ -254,10 +255,15 @@ void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& re
     if (update.outcome == Outcome::ok) ++successes;
     const bool is_served =
         update.outcome == Outcome::ok || (update.f == "acquire" && is_lock_refusal(error));
+    const bool hangs = update.f != "acquire" &&
+                       transport_failure_of(error) == TransportFailure::timed_out &&
+                       !faults.contains(update.invoke_time);
+    const bool is_stuck =
+        hangs || http_status_in(error) == 500 || http_status_in(error) == locked_status;
     for (const auto& object : objects_of(update)) {
       if (is_served) {
         errors.erase(object);
-      } else if (http_status_in(error) == 500 && !may_lack_shard(record, update.invoke_time) &&
+      } else if (is_stuck && !may_lack_shard(record, update.invoke_time) &&
                  !may_lack_funds(update, balances)) {
         Errors& key = errors[object];
         if (std::exchange(key.successes_at_last, successes) < successes)
@@ -291,7 +297,8 @@ void doubt_declined_transfers(std::span<const Operation> operations, const RunRe
       (one.f == "transfer" ? last_success : last_read) = &one;
       if (one.f == "transfer") declined = 0;
     } else if (one.f == "transfer" && last_read != nullptr &&
-               is_declined_transfer(one.outcome, one.error) &&
+               (is_declined_transfer(one.outcome, one.error) ||
+                http_status_in(one.error.value_or("")) == locked_status) &&
                !may_lack_shard(record, one.invoke_time) &&
                !may_lack_funds(one, &last_read->output)) {
       ++declined;

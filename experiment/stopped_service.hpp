@@ -26,8 +26,8 @@ void doubt_failed_storage(std::span<const Operation> operations, const RunRecord
 void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord& record,
                           Verdict& verdict);
 
-// Makes the verdict unknown if the updates of one key, lock or account keep getting status 500,
-// while those of others succeed.
+// Makes the verdict unknown if the updates of one key, lock or account keep hanging or getting
+// status 423 or 500, while those of others succeed.
 void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& record,
                       Verdict& verdict);
 

@@ -465,8 +465,10 @@ void Supervisor::schedule_restart(Node& node, ExitCause cause, Duration lifetime
     }
   }
   const Duration limit = node.is_between_runs ? max_worker_backoff : max_backoff;
+  // Waiting would slow down a worker that exits after each batch.
+  const Duration min_lifetime = node.is_between_runs ? max_worker_backoff / 2 : max_backoff;
   node.backoff =
-      lifetime < max_backoff ? std::clamp(node.backoff * 2, min_backoff, limit) : min_backoff;
+      lifetime < min_lifetime ? std::clamp(node.backoff * 2, min_backoff, limit) : min_backoff;
   node.restart_at = clock_() + node.backoff;
   node.probation =
       failed_to_start ? lifetime + std::min(lifetime, max_backoff) + max_backoff / 4 : Duration{};

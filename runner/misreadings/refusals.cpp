@@ -325,7 +325,15 @@ std::string explain_by_unusual_empty_reads(const InvalidRun& run) {
         {"expire", "evict", "delet", "gone", "cache", "stale", "replica", "fallback"});
     if (!new_words.empty() && !admits_loss) unusual.push_back(&read);
   }
-  if (unusual.empty() || recheck_with(Outcome::info, unusual, run) != Validity::valid) return "";
+  if (unusual.empty()) return "";
+  std::set<std::set<std::string>> forms;  // updates may get the same error
+  for (const SuccessResponse* read : unusual) forms.insert(marks_of(read->text));
+  for (const auto& [f, responses] : run.responses()) {
+    for (const SuccessResponse& update : responses) {
+      if (f != "read" && forms.contains(marks_of(update.text))) unusual.push_back(&update);
+    }
+  }
+  if (recheck_with(Outcome::info, unusual, run) != Validity::valid) return "";
   return describe_group(unusual, run) +
          ", but reads before the first update got another response; if these are errors, have the "
          "server send status 503";

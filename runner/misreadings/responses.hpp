@@ -135,7 +135,8 @@ std::string explain_by_own_results(const InvalidRun& run);
 std::string explain_by_silent_transfers(const InvalidRun& run);
 // Returns an explanation if the read is a Redis command that lists names with values or scores.
 std::string explain_by_pairs(const InvalidRun& run);
-// Returns an explanation if the read is a Redis scan, which returns one page.
+// Returns an explanation if the read is a Redis scan, which returns one page, or a range that is
+// off by one.
 std::string explain_by_cursor(const InvalidRun& run);
 
 }  // namespace faultrig

@@ -101,6 +101,12 @@ std::string explain_by_pairs(const InvalidRun& run) {
 }
 
 std::string explain_by_cursor(const InvalidRun& run) {
+  const std::string request = run.client().text("read", ""),
+                    command = command_of_request(run, "read");
+  if ((command == "lrange" || command == "zrange") &&
+      (request.ends_with(" 1 -1") || request.ends_with(" 0 -2"))) {
+    return "`client.read` leaves out the first or the last element; use the range 0 -1";
+  }
   return command_of_request(run, "read").ends_with("scan")
              ? "`client.read` returns only the first page of a scan; use a command that returns "
                "all elements, such as SMEMBERS"

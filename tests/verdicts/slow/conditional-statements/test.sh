@@ -26,6 +26,8 @@ expect_output 'first page of a scan'
 expect_exit 0 faultrig try ./redis.toml -w queue
 run 2 redis -w set --set 'client.add=db: HSET all {element} {element}' --set 'client.read=db: HGETALL all'
 expect_output 'two entries for each element'
+run 2 redis -w set --set 'client.add=db: RPUSH all {element}' --set 'client.read=db: LRANGE all 1 -1'
+expect_output 'use the range 0 -1'
 
 run 0 sql -w register --set 'client.read=db: SELECT v FROM kv WHERE k = {key}' --set \
   'client.cas=db: UPDATE kv SET v = CASE WHEN v = {from} THEN {to} ELSE v END WHERE k = {key} RETURNING v = {to}'

@@ -14,6 +14,8 @@ last_broken = {"stuck": 10**9, "recovers": 200}.get(mode, 0)
 
 def route(method, path, body):
     _, kind, *words = path.split("/")
+    if mode == "hangs" and method == "PUT" and words[0] == "1" and "1" in values:
+        threading.Event().wait()
     with lock:
         is_broken = 60 < (number := next(requests)) < last_broken
         if kind == "keys":
@@ -37,8 +39,8 @@ def route(method, path, body):
             return (200, owners.clear()) if next(releases) % 20 == 0 else (403, None)
         if kind == "transfer":
             source, target, amount = map(int, words)
-            if mode == "frozen" and source == 3 and number > 60:
-                return 500, "the row is locked"
+            if mode in ("frozen", "locked") and source == 3 and number > 60:
+                return 423 if mode == "locked" else 500, "the row is locked"
             if mode == "raises" and balances[source] < amount:
                 return 500, "a constraint is violated"
             if is_broken or balances[source] < amount:

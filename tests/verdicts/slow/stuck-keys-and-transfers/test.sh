@@ -28,3 +28,7 @@ expect_exit 2 "${run[@]}" -w bank --settle 2s --set 'client.read=GET /rows' --se
 expect_output 'its balances never change, but .0.now. does'
 expect_exit 1 "${run[@]}" -w delete --settle 2s --set 'client.delete=POST /keys/{key}'
 expect_output 'No delete ever removed a value'
+expect_exit 2 "${run[@]}" --set target.mode=hangs
+expect_output 'key 1 could not be updated'
+expect_exit 2 "${run[@]}" "${bank[@]}" --set target.mode=locked
+expect_output 'account 3 could not be debited'

@@ -20,18 +20,18 @@ os.makedirs("keys", exist_ok=True)
 def apply(method, key, body):
     file, is_starting = Path("keys", key), time.monotonic() < started + 1
     value = int(file.read_text()) if file.exists() else None
+    if mode == "throttles" and is_starting:
+        return 200, {"value": None, "wait": 1}
     if method == "GET":
         if mode == "starts" and is_starting:
             return 404, "The application is starting"
         if mode == "deploys" and is_starting:
             return 404, "<html>Not Found</html>"
-        if mode == "throttles" and is_starting:
-            return 404, {"wait": 1}
         if mode == "corrupts" and value and key not in rewritten and is_starting:
             return 500, "checksum mismatch"
         if mode == "forgets" and key not in rewritten:
             value = None
-        return (200, value) if value is not None else (404, None)
+        return (200, {"value": value}) if value is not None else (404, None)
     if mode in ("closed", "full") and not is_starting:
         return 507, f"the journal is {mode}"
     if method == "POST" and value != body[0]:
