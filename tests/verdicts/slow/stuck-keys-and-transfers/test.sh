@@ -11,8 +11,8 @@ expect_output 'although the money was there'
 expect_exit 0 "${run[@]}" "${bank[@]}" --set target.mode=recovers
 expect_exit 0 "${run[@]}" -w lock
 expect_exit 0 faultrig try ./target.toml -w lock
-expect_exit 2 "${run[@]}" -w lock --set 'client.release=POST /free/{owner}/{key}'
-expect_output 'stayed taken'
+expect_exit 3 "${run[@]}" -w lock --set 'client.release=POST /free/{key}/x{owner}'
+expect_output 'the .release. request .* never worked'
 expect_exit 2 "${run[@]}" -w lock --set 'client.release=POST /stray/{key}/{owner}'
 expect_output "stayed taken after its holder's release was rejected"
 expect_exit 0 "${run[@]}" -w lock --set 'target.mode="-1"'
