@@ -316,15 +316,19 @@ void Supervisor::poll() {
     const bool has_output = read_output(node, node.exit ? max_bytes_at_exit : max_bytes_per_poll);
     if (!node.exit) continue;
     const Time now = clock_();
+    // A worker that has finished another batch has no crash report to wait for.
+    const auto exit_status = parse_exit_status(node.exit->status.how);
+    const bool has_finished_batch = node.is_between_runs && exit_status && exit_status->code == 0;
     const bool is_log_complete =
         !node.log_file || (had_exited && !has_output) || now >= node.exit->at + max_log_delay;
-    if (is_log_complete) explain_exit(node);
+    if (is_log_complete || has_finished_batch) explain_exit(node);
     // A disk fault restarts the node itself when it ends, and so does a membership change.
     // Nobody waits for a worker that keeps exiting, but it may do some work each time.
     const bool restarts = restarts_ || (node.is_worker && policy_.restarts);
     const bool may_start = restarts && !error_ && !node.is_disk_failing && !node.faults.removed &&
                            (recovery_began_ || !node.waits_for_healing);
-    if (had_exited && node.restart_at && now >= *node.restart_at && may_start) start(node.name);
+    const bool is_due = node.restart_at && clock_() >= *node.restart_at;
+    if ((had_exited || has_finished_batch) && is_due && may_start) start(node.name);
   }
   if (error_) throw EnvironmentError(*error_);
 }
@@ -467,8 +471,9 @@ void Supervisor::schedule_restart(Node& node, ExitCause cause, Duration lifetime
   const Duration limit = node.is_between_runs ? max_worker_backoff : max_backoff;
   // Waiting would slow down a worker that exits after each batch.
   const Duration min_lifetime = node.is_between_runs ? max_worker_backoff / 2 : max_backoff;
+  const Duration first_backoff = node.is_between_runs ? Duration{} : min_backoff;
   node.backoff =
-      lifetime < min_lifetime ? std::clamp(node.backoff * 2, min_backoff, limit) : min_backoff;
+      lifetime < min_lifetime ? std::clamp(node.backoff * 2, min_backoff, limit) : first_backoff;
   node.restart_at = clock_() + node.backoff;
   node.probation =
       failed_to_start ? lifetime + std::min(lifetime, max_backoff) + max_backoff / 4 : Duration{};
