@@ -112,6 +112,40 @@ std::string describe_ignored_commits(std::span<const Operation> operations) {
   return is_overdue && !has_listed_any ? "commits were acknowledged, but none was ever listed" : "";
 }
 
+// A bank may acknowledge and ignore a transfer without funds, which keeps `transfers` from judging
+// its final balances. But the balances cannot stay the same under many transfers that have funds.
+std::string describe_ignored_transfers(std::span<const Operation> operations, const RunPlan& plan) {
+  constexpr int min_transfers = 20, min_reads = 10;
+  if (!plan.workload_options.boolean("check_transfers", false)) return "";
+  const Operation* first_read = nullptr;  // of those that show the final balances
+  int transfers = 0, reads = 0;           // since then; the reads up to the last transfer
+  int recent_reads = 0;
+  Time last_transfer{};
+  for (const Operation& one : operations) {
+    if (one.outcome != Outcome::ok) continue;
+    if (one.f == "read" && (first_read == nullptr || one.output != first_read->output)) {
+      first_read = &one;
+      transfers = reads = recent_reads = 0;
+    } else if (one.f == "read") {
+      ++recent_reads;
+    } else if (first_read != nullptr && one.invoked_at > first_read->completed_at &&
+               first_read->output.integer_or(one.input.field_or_nil("from").to_string(), 0) >
+                   one.input.integer_or("amount", 0)) {
+      ++transfers;
+      reads += std::exchange(recent_reads, 0);
+      last_transfer = one.invoke_time;
+    }
+  }
+  if (first_read == nullptr || transfers < min_transfers || reads < min_reads ||
+      last_transfer - first_read->invoke_time < plan.duration / 4) {
+    return "";
+  }
+  return fmt::format(
+      "the balances did not change after {}, although the bank acknowledged {} more transfers for "
+      "which the money was there; either it has lost them, or its reads are that stale",
+      seconds(first_read->invoke_time), transfers);
+}
+
 }  // namespace
 
 void doubt_ignored_updates(std::span<const Operation> operations, const RunRecord& record,
@@ -121,7 +155,9 @@ void doubt_ignored_updates(std::span<const Operation> operations, const RunRecor
   const std::string reason = plan.workload == "lock"    ? describe_ignored_releases(operations)
                              : plan.workload == "cart"  ? describe_ignored_deletions(operations)
                              : plan.workload == "kafka" ? describe_ignored_commits(operations)
-                                                        : "";
+                             : plan.workload == "bank"
+                                 ? describe_ignored_transfers(operations, plan)
+                                 : "";
   if (!reason.empty()) add_doubt(verdict, {UnknownCause::undecided, possible_anomaly}, reason);
 }
 

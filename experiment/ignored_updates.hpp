@@ -1,5 +1,5 @@
 // Finds kinds of update that a system acknowledges, but seems to ignore. The checkers allow any one
-// of these to have no visible effect: a release, a cart's deletion, and a commit of an offset.
+// of these to have no visible effect: a release, a cart's deletion, an offset commit, a transfer.
 // Cost: a lookup for each operation and each element of a final read.
 #pragma once
 
@@ -11,9 +11,9 @@
 
 namespace faultrig {
 
-// Makes `verdict` unknown if the system acknowledged lock releases, cart deletions or offset
-// commits, but seems to have ignored them. It applies only to unscripted live runs of a user's
-// manifest.
+// Makes `verdict` unknown if the system acknowledged lock releases, cart deletions, transfers or
+// offset commits, but seems to have ignored them. It applies only to unscripted live runs of a
+// user's manifest.
 void doubt_ignored_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict);
 

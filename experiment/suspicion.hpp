@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <span>
 
+#include "checkers/possible_anomaly.hpp"
 #include "checkers/verdict.hpp"
 
 namespace faultrig {
 
 // Values of WhyUnknown::subject.
-inline constexpr const char* possible_anomaly = "possible anomaly";  // or a mistake in the setup
 // An anomaly that control runs did not confirm.
 inline constexpr const char* unconfirmed_anomaly = "unconfirmed";
 inline constexpr const char* awaits_operator = "operator";  // the manifest lets it stay down

@@ -135,9 +135,12 @@ void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
   last.patience = settings.settle;
   last.max_lag = bank.within > Duration{} ? bank.within : max_snapshot_lag;
   last.is_behind = [ledger, may_overdraw = bank.may_overdraw](const LastAnswers& answers) {
-    return ledger->has_initial_balances() && (may_overdraw || !ledger->may_have_ignored_some()) &&
+    const Ledger expected = may_overdraw || !ledger->may_have_ignored_some()
+                                ? *ledger
+                                : ledger->with_funded_transfers();
+    return expected.has_initial_balances() &&
            std::ranges::any_of(answers, [&](const std::vector<Value>& of_node) {
-             return !ledger->contradiction(of_node.front()).empty();
+             return !expected.contradiction(of_node.front()).empty();
            });
   };
   last.nothing_is_missing = [is_behind = last.is_behind](const LastAnswers& answers) {

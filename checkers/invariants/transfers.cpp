@@ -6,6 +6,7 @@
 #include <set>
 #include <vector>
 
+#include "checkers/possible_anomaly.hpp"
 #include "checkers/strings.hpp"
 
 namespace faultrig {
@@ -15,13 +16,16 @@ Ledger::Flow& Ledger::flow_of(const Value& transfer) {
 }
 
 void Ledger::note_read(const Value& balances) {
-  if (flows_.empty() && balances.is_map()) initial_ = balances;
+  if (!balances.is_map()) return;
+  if (flows_.empty()) initial_ = recent_reads_[1].balances = balances;
+  recent_reads_[0] = std::exchange(recent_reads_[1], {balances});
 }
 
 void Ledger::note_sent(const Value& transfer) {
   const std::int64_t from = transfer.integer_or("from", 0),
                      amount = transfer.integer_or("amount", 0);
   flow_of(transfer).possible += amount;
+  for (RecentRead& read : recent_reads_) read.debits[from] += amount;
   max_amount_ = std::max(max_amount_, amount);
   // Concurrent transfers may take effect in another order than they are noted in.
   constexpr Sum margin = 20;
@@ -37,7 +41,22 @@ void Ledger::note_outcome(const Value& transfer, Outcome outcome, bool is_declin
   const std::int64_t amount = transfer.integer_or("amount", 0);
   flow.possible -= amount;
   if (outcome == Outcome::ok) flow.certain += amount;
+  const std::int64_t from = transfer.integer_or("from", 0);
+  const auto shows_funds = [&](RecentRead& read) {
+    return read.balances.integer_or(std::to_string(from), 0) - read.debits[from] >= max_amount_;
+  };
+  if (outcome == Outcome::ok && !std::ranges::all_of(recent_reads_, shows_funds)) {
+    flow.unfunded += amount;
+  }
   min_changes_[transfer.integer_or(outcome == Outcome::ok ? "to" : "from", 0)] += amount;
+}
+
+Ledger Ledger::with_funded_transfers() const {
+  Ledger copy = *this;
+  for (auto& [accounts, flow] : copy.flows_) {
+    flow = {flow.certain - flow.unfunded, flow.possible + flow.unfunded};
+  }
+  return copy;
 }
 
 std::string Ledger::contradiction(const Value& balances, const Interpretation& reading) const {
@@ -61,7 +80,8 @@ std::string Ledger::contradiction(const Value& balances, const Interpretation& r
   for (const auto& [account, change] : changes) {
     const Sum first = initial_->integer_or(account, 0), last = balances.integer_or(account, 0);
     const Sum min = first + change.min, max = first + change.max;
-    const Sum distance = std::max(min - last, last - max);
+    const Sum remainder = (last - first) % reading.scale;  // cents change by whole hundreds
+    const Sum distance = std::max({min - last, last - max, remainder, -remainder});
     if (distance <= worst_distance) continue;
     worst_distance = distance;
     worst = fmt::format(
@@ -116,7 +136,8 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
   std::int64_t acknowledged = 0;
   for (const Operation& operation : history.operations()) {
     if (operation.f == "read" && operation.outcome == Outcome::ok &&
-        operation.completed_at < first_transfer) {
+        (operation.completed_at < first_transfer ||
+         (operation.invoked_at > first_transfer && first_transfer <= finals_end))) {
       ledger.note_read(operation.output);
     }
     if (operation.f != "transfer" || operation.invoked_at > finals_end) continue;
@@ -128,13 +149,23 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
   }
   if (!ledger.has_initial_balances() || final_reads.empty() || acknowledged == 0) return verdict;
 
+  const bool may_have_ignored = ledger.may_have_ignored_some() && !may_overdraw_;
+  const Ledger expected = may_have_ignored ? ledger.with_funded_transfers() : ledger;
   std::set<Value> seen;
   for (const Operation* read : final_reads) {
     if (!seen.insert(read->output).second) continue;
-    const std::string contradiction = ledger.contradiction(read->output);
-    const bool is_reversed = ledger.is_reversed(read->output);
-    if (contradiction.empty() && !is_reversed) continue;
-    if (ledger.may_have_ignored_some() && !may_overdraw_) return verdict;
+    if (ledger.contradiction(read->output).empty() && !ledger.is_reversed(read->output)) continue;
+    const std::string contradiction = expected.contradiction(read->output);
+    const bool is_reversed = expected.is_reversed(read->output);
+    if (contradiction.empty() && !is_reversed) return verdict;
+    if (may_have_ignored && !is_reversed) {
+      add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
+                fmt::format("transfers seem to be lost or repeated, or to move a wrong amount: {}. "
+                            "The reads showed funds for them, but the bank declined none, so it "
+                            "may ignore some. To rule that out, start it with much more money",
+                            contradiction));
+      break;
+    }
     if (is_reversed) {
       add_doubt(verdict, {},
                 "the final balances fit the transfers only if each has moved its money the other "

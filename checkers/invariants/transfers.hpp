@@ -2,11 +2,12 @@
 //
 // The final balances must follow from the first ones: each acknowledged transfer counts, and each
 // with an unknown outcome may count. Only reads before the first transfer and reads that are marked
-// as final are used, so stale snapshots are allowed. Each account is bounded by itself, so this is
-// weaker than linearizability. Cost: linear in the operations, plus pairs of accounts for each
-// different final read.
+// as final can prove a loss, so stale snapshots are allowed. Each account is bounded by itself, so
+// this is weaker than linearizability. Cost: linear in the operations, plus pairs of accounts for
+// each different final read.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -20,7 +21,7 @@ namespace faultrig {
 // Tracks how much money has certainly or possibly moved between each pair of accounts.
 class Ledger {
  public:
-  // Records the initial balances. It is ignored after the first transfer.
+  // Records the balances of a read. The last ones before the first transfer are the initial ones.
   void note_read(const Value& balances);
   // Records the invocation of a transfer {from, to, amount}, which may take effect from now on.
   void note_sent(const Value& transfer);
@@ -32,6 +33,9 @@ class Ledger {
   // That is ruled out if it has declined a transfer, or no source could have fallen below 20 times
   // the largest amount so far.
   bool may_have_ignored_some() const { return may_have_lacked_funds_ && !has_declined_; }
+  // Returns a copy in which an acknowledged transfer is certain only if the last two reads before
+  // it showed ample funds. Reads may be stale, so a contradiction in that copy is no proof.
+  Ledger with_funded_transfers() const;
   // Returns why the transfers cannot have led to these balances; empty if they can, even if only
   // with all directions reversed, accounts counted from 1, or amounts multiplied by 100. Requires
   // initial balances.
@@ -44,6 +48,7 @@ class Ledger {
   __extension__ using Sum = __int128;
   struct Flow {
     Sum certain = 0, possible = 0;  // `possible` is in addition to `certain`
+    Sum unfunded = 0;               // the part of `certain` that may have lacked funds
   };
   // How a bank may understand a transfer's fields.
   struct Interpretation {
@@ -60,6 +65,11 @@ class Ledger {
   std::optional<Value> initial_;
   std::map<std::pair<std::int64_t, std::int64_t>, Flow> flows_;  // by source and destination
   std::map<std::int64_t, Sum> min_changes_;                      // by account
+  struct RecentRead {
+    Value balances;
+    std::map<std::int64_t, Sum> debits = {};  // sent since then, by account
+  };
+  std::array<RecentRead, 2> recent_reads_;
   std::int64_t max_amount_ = 0;
   bool has_declined_ = false, may_have_lacked_funds_ = false;
 };

@@ -30,6 +30,9 @@ class Bank {
     balances_.at(from) -= amount;
     balances_.at(to) += amount;
   }
+  std::int64_t balance(int account) const {
+    return balances_.at(static_cast<std::size_t>(account));
+  }
   void read(const Value& mark = Value("final")) {
     append("read", mark, Outcome::ok).output =
         Value::map({{"0", balances_[0]}, {"1", balances_[1]}, {"2", balances_[2]}});
@@ -86,6 +89,28 @@ TEST(Transfers, a_bank_that_never_declines_may_ignore_a_transfer) {
   EXPECT_EQ(bank.check(false).validity, Validity::invalid);
 }
 
+TEST(Transfers, a_bank_that_never_declines_is_unknown_if_it_ignores_a_transfer_with_funds) {
+  Bank bank;
+  bank.transfer(0, 1, 5, Outcome::ok, 0);
+  bank.read();
+  EXPECT_EQ(bank.check(false).validity, Validity::unknown);
+}
+
+TEST(Transfers, a_bank_that_ignores_only_transfers_without_funds_is_valid) {
+  for (unsigned seed = 0; seed < 300; ++seed) {
+    std::mt19937 random(seed);
+    const auto below = [&](unsigned limit) { return static_cast<int>(random() % limit); };
+    Bank bank;
+    for (int i = 0; i < 100; ++i) {
+      const int from = below(3), to = (from + 1 + below(2)) % 3, amount = 1 + below(10);
+      bank.transfer(from, to, amount, Outcome::ok, bank.balance(from) >= amount ? 1 : 0);
+      if (below(1 + seed % 8) == 0) bank.read(Value());
+    }
+    bank.read();
+    EXPECT_EQ(bank.check(false).validity, Validity::valid) << seed;
+  }
+}
+
 TEST(Transfers, a_bank_with_plenty_of_money_ignores_none) {
   Bank bank(1000);
   bank.transfer(2, 0, 5, Outcome::ok, 0);
@@ -123,6 +148,14 @@ TEST(Transfers, may_number_accounts_from_one_or_read_cents_but_not_go_backwards)
     bank->read();
     EXPECT_EQ(bank->check().validity, bank == &swapped ? Validity::unknown : Validity::valid);
   }
+}
+
+TEST(Transfers, cents_do_not_excuse_a_change_that_is_no_multiple_of_100) {
+  Bank bank;
+  bank.transfer(0, 1, 1, Outcome::ok, 9);
+  bank.record(1, 0, 1, Outcome::info);
+  bank.read();
+  EXPECT_EQ(bank.check().validity, Validity::invalid);
 }
 
 TEST(Transfers, a_correct_bank_is_valid_whatever_its_unknown_transfers_did) {
