@@ -13,10 +13,12 @@
 #include <vector>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/transfers.hpp"
 #include "checkers/models/catalog.hpp"
 #include "cli/flag_definitions.hpp"
 #include "cli/resolve/merge.hpp"
 #include "cli/try_locks.hpp"
+#include "cli/try_rows.hpp"
 #include "experiment/role_proposals.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/generators/basics.hpp"
@@ -127,8 +129,10 @@ class Tryout final : public RunObserver {
     const Options client =
         live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
     is_http_ = client.text("protocol", "") == "http" && !client.has("command");
+    if (is_exactly_once_ || experiment.plan.workload == "delivery") rows_.emplace();
     if (!is_http_ || is_script_) return;
     if (experiment.plan.workload == "lock" && experiment.plan.clients > 1) locks_.emplace();
+    if (experiment.plan.workload == "bank") ledger_.emplace();
     clients_->on_http = [this](bool is_request, std::string_view bytes) {
       if (wire_.empty() || is_request || wire_.back().is_request) wire_.push_back({is_request, ""});
       wire_.back().text += bytes;
@@ -179,7 +183,7 @@ class Tryout final : public RunObserver {
       problem = fmt::format("The invariant `{}` is already broken without faults, so check it: {}",
                             broken.property, broken.what);
     }
-    if (problem.empty() && (!has_success_ || !is_done_)) {
+    if (problem.empty() && (!has_success_ || !(is_done_ || has_passed_setup_))) {
       problem = "Too few requests succeeded. Check `client.protocol`, the port and the logs.";
     }
     if (problem.empty()) {
@@ -189,6 +193,13 @@ class Tryout final : public RunObserver {
             "That is fine if replication takes a while. Otherwise, check that the nodes find\n"
             "each other or use the same database.\n",
             visible_line(listed(separate_)));
+      } else if (rows_ && !rows_->skipped_row().empty()) {
+        fmt::print("{}\n", rows_->skipped_row());
+      } else if (!wrong_balance_.empty()) {
+        fmt::print(
+            "The requests succeed, but the balances do not fit: {}.\nThat is fine if transfers "
+            "take a while. Otherwise, check the fields of `client.transfer`.\n",
+            visible_line(wrong_balance_));
       } else if (silent_.empty()) {
         fmt::print("The requests work as expected.\n");
       } else {
@@ -229,7 +240,11 @@ class Tryout final : public RunObserver {
 
   void on_event(const Event& event) override {
     if (!began_) began_ = moved_ = event.time;
-    if (event.type == EventType::invoke && event.f == "add") ++sent_elements_[event.value];
+    if (is_counter_ && event.type == EventType::invoke && event.value.is_integer()) {
+      max_count_ += std::max<std::int64_t>(event.value.as_integer(), 0);
+    }
+    if (ledger_ && !is_done_) see_balances(*ledger_, event);
+    if (rows_ && !is_done_) rows_->on_event(event);
     if (locks_ && !is_done_) locks_->on_event(event);
     if (is_done_ || event.type == EventType::invoke) return;
     const std::vector<TriedExchange> wire = std::exchange(wire_, {});
@@ -303,22 +318,33 @@ class Tryout final : public RunObserver {
       if (is_done_) problem_ = locks_->problem();
     }
     if (is_counter_ && event.type == EventType::ok && event.value.is_integer()) see_count(event);
-    if (is_exactly_once_ && event.f == "read" && event.value.is_list()) see_rows(event.value);
+    if (rows_ && !is_mistake) see_rows(*rows_, event);
     if (printed_outcomes_.emplace(event.f, word).second || is_done_) {
+      if (unprinted_ > 0)
+        fmt::print("({} not shown)\n\n", counted(std::exchange(unprinted_, 0), "similar request"));
       print(event, wire.empty() ? decoded_[event.process] : wire);
+    } else {
+      ++unprinted_;
     }
   }
 
-  void see_rows(const Value& rows) {
-    for (const auto& [element, sent] : sent_elements_) {
-      const auto shown = std::ranges::count(rows.as_list(), element);
-      if (shown <= sent) continue;
-      is_done_ = true;
-      problem_ = fmt::format(
-          "Request {} was sent {}, but the read shows it {} times. Either the system repeats its "
-          "work, or `client.read` repeats a row, as a join can.",
-          element.to_string(), sent == 1 ? "once" : fmt::format("{} times", sent), shown);
-      return;
+  void see_rows(const RowComparison& rows, const Event& event) {
+    if (is_exactly_once_ && event.f == "read") problem_ = rows.repeated_row();
+    has_passed_setup_ = has_passed_setup_ || is_done_;
+    is_done_ = !problem_.empty() || (is_done_ && !rows.should_wait(event.time));
+  }
+
+  void see_balances(Ledger& ledger, const Event& event) {
+    if (event.f == "transfer" && event.type == EventType::invoke) {
+      transfer_ = event.value;
+      ledger.note_sent(transfer_);
+    } else if (event.f == "transfer" && event.type != EventType::info) {
+      ledger.note_outcome(transfer_, event.type == EventType::ok ? Outcome::ok : Outcome::fail,
+                          false);
+    } else if (event.type == EventType::ok && event.value.is_map()) {
+      ledger.note_read(event.value);
+      if (!ledger.has_initial_balances()) return;
+      wrong_balance_ = ledger.with_funded_transfers().contradiction(event.value);
     }
   }
 
@@ -326,6 +352,14 @@ class Tryout final : public RunObserver {
   void see_count(const Event& event) {
     const std::int64_t number = event.value.as_integer();
     if (event.f != "read") return sums_.push_back(sums_.back() + number);
+    if (number > max_count_) {
+      is_done_ = true;
+      problem_ = fmt::format(
+          "The count rose by {}, although at most {} was added. Check that {{delta}} is sent as a "
+          "number, and that `client.answer` names the count.",
+          number, max_count_);
+      return;
+    }
     const std::int64_t adds = std::ssize(sums_) - 1;
     if (!is_done_ || number != adds || number == sums_.back()) return;
     is_done_ = std::ranges::count(sums_, number) == 0;  // else a later read decides
@@ -373,8 +407,13 @@ class Tryout final : public RunObserver {
   const int workers_;  // each has a node of its own
   const bool is_script_, is_counter_;
   bool is_exactly_once_;
-  std::map<Value, int> sent_elements_;  // how often
+  std::optional<RowComparison> rows_;
+  bool has_passed_setup_ = false;  // the run may end while a skipped row is awaited
   std::optional<LockHandovers> locks_;
+  std::optional<Ledger> ledger_;
+  Value transfer_;             // the one in flight
+  std::string wrong_balance_;  // of the last read
+  std::int64_t max_count_ = 0;
   Value last_id_;
   std::vector<std::int64_t> sums_ = {0};  // of a counter, after each add
   const SetupCheck* setup_ = nullptr;     // valid while the run lasts; may be null
@@ -384,7 +423,7 @@ class Tryout final : public RunObserver {
   bool is_http_ = false;
   std::vector<TriedExchange> wire_;  // of the request in flight
   std::map<ProcessId, std::vector<TriedExchange>> decoded_;
-  std::size_t step_ = 0, printed_ = 0;
+  std::size_t step_ = 0, printed_ = 0, unprinted_ = 0;
   int refusals_ = 0;
   std::optional<Time> began_;
   Time not_before_{};

@@ -355,6 +355,25 @@ std::string explain_by_ignored_amount(const InvalidRun& run) {
          "field or parameter that holds {delta} in `client.add`";
 }
 
+// JavaScript appends an amount that is a string to the count, which gains a digit with each add.
+std::string explain_by_quoted_amount(const InvalidRun& run) {
+  if (run.record().plan.workload != "counter" ||
+      !strings::contains(run.client().text("add", ""), "\"{delta}\"")) {
+    return "";
+  }
+  constexpr std::int64_t min_factor = 1000;
+  std::int64_t sum = 0, highest_count = 0;
+  for (const Operation& one : run.copy_of_operations()) {
+    if (one.f == "add" && one.input.is_integer()) sum += std::abs(one.input.as_integer());
+    if (one.f == "read" && one.output.is_integer()) {
+      highest_count = std::max(highest_count, one.output.as_integer());
+    }
+  }
+  if (highest_count / min_factor <= sum) return "";
+  return "the amounts seem to be appended to the count as text; remove the quotes around {delta} "
+         "in `client.add`";
+}
+
 // Servers ignore a filter that they do not know, and return the rows of any key.
 std::string explain_by_ignored_filter(const InvalidRun& run) {
   const std::string request = run.client().text("read", "");

@@ -28,6 +28,10 @@ run 2 redis -w set --set 'client.add=db: HSET all {element} {element}' --set 'cl
 expect_output 'two entries for each element'
 run 2 redis -w set --set 'client.add=db: RPUSH all {element}' --set 'client.read=db: LRANGE all 1 -1'
 expect_output 'use the range 0 -1'
+expect_exit 0 faultrig try ./sql.toml -w delivery --set 'client.read=db: SELECT n FROM jobs'
+expect_output 'work as expected'
+expect_exit 0 faultrig try ./sql.toml -w delivery --set 'client.read=db: SELECT n FROM jobs WHERE n > (SELECT min(n) FROM jobs)'
+expect_output 'the read lacks request'
 
 run 0 sql -w register --set 'client.read=db: SELECT v FROM kv WHERE k = {key}' --set \
   'client.cas=db: UPDATE kv SET v = CASE WHEN v = {from} THEN {to} ELSE v END WHERE k = {key} RETURNING v = {to}'

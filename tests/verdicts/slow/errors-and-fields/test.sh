@@ -17,6 +17,11 @@ expect_exit 2 faultrig run ./target.toml --faults none --duration 4s --rate 150 
 expect_output 'lock 1 could not be acquired'
 expect_exit 1 faultrig try ./target.toml -w lock
 expect_output 'Locks stay taken'
+try_lock() { expect_exit "$1" faultrig try ./target.toml -w lock --set workload.locks=1 \
+  --set "client.acquire=POST /take $2" --set "client.release=POST /free $2"; }
+try_lock 0 "$body"
+try_lock 1 '{"key": {owner}, "owner": {key}}'
+expect_output 'granted while another owner held it'
 # A response that says "acquired": true cannot be a refusal.
 expect_exit 1 "${run[@]}" -w lock --set "client.acquire=POST /claim $body" --set "client.release=POST /free $body" \
   --set client.acquire_answer=token

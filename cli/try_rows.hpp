@@ -1,0 +1,32 @@
+// Compares the rows that `faultrig try` reads with the requests that it has sent, to find a query
+// that repeats or skips some.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checkers/history/event.hpp"
+
+namespace faultrig {
+
+class RowComparison {
+ public:
+  // Takes each invocation and completion of `add` and `read`.
+  void on_event(const Event& event);
+  // Returns advice if the last read shows a request more often than it was sent, and otherwise "".
+  std::string repeated_row() const;
+  // Returns advice if the last read lacks the first accepted request, and otherwise "".
+  std::string skipped_row() const;
+  // Returns whether that request is missing, and has not been awaited for long enough yet.
+  bool should_wait(Time now) const;
+
+ private:
+  std::map<Value, int> times_sent_;
+  std::optional<Value> first_accepted_;
+  std::vector<Value> last_read_;
+  std::optional<Time> skipped_since_;  // when reads began to show only later requests
+};
+
+}  // namespace faultrig

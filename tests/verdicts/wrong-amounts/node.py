@@ -1,0 +1,21 @@
+"""A counter that appends strings as JavaScript does, and a bank whose default amount is 1."""
+import threading
+
+from json_http import serve
+
+lock, amounts, balances = threading.Lock(), [], [60] * 8
+
+
+def route(method, path, body):
+    with lock:
+        if path == "/add":
+            amounts.append(body["n"])
+        elif path == "/count":
+            return 200, "".join(amounts) if amounts and isinstance(amounts[0], str) else sum(amounts)
+        elif method == "POST" and balances[body["from"]] >= (amount := body.get("amount", 1)):
+            balances[body["from"]] -= amount
+            balances[body["to"]] += amount
+        return 200, dict(enumerate(balances)) if method == "GET" else None
+
+
+serve(route)
