@@ -466,7 +466,10 @@ void ControlRuns::close_cases(const std::vector<Case>& cases, const std::vector<
       trial.run.record.hints.push_back(fmt::format("control runs confirmed `{}`: {}",
                                                    shown(subject.finding.name()), subject.reason));
     } else if (subject.was_suspected && doubts_.contains(name)) {
-      ++doubts_.at(name).reviews;
+      Doubt& doubt = doubts_.at(name);
+      ++doubt.reviews;
+      constexpr std::string_view later = ", nor in any later one";
+      if (!doubt.finding.reason.ends_with(later)) doubt.finding.reason += later;
     } else if (!confirmed_.contains(name)) {  // another thread may have confirmed it meanwhile
       Doubt& doubt = doubts_[name];
       doubt.finding.reason = subject.reason;

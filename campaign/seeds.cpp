@@ -36,7 +36,7 @@ class AttemptStrategy final : public Strategy {
         request.plan = options_.variation->with_other_faults(request.seed);
       }
       if (!request.is_stored) continue;
-      fmt::print("no anomaly yet; attempt {} of {} with seed {}{}\n", requested_,
+      fmt::print("no invalid run yet; attempt {} of {} with seed {}{}\n", requested_,
                  tally.rules.max_runs, request.seed,
                  request.plan ? " and faults " + listed(request.plan->faults) : "");
       std::fflush(stdout);

@@ -128,7 +128,7 @@ void check_kinds(const Kinds& kinds, std::span<const FaultRecord> faults, const 
   if (tried < longest_silence(plan)) return;
   add_doubt(verdict, {UnknownCause::none_under_faults},
             fmt::format("no operation succeeded while a fault was active, although a majority was "
-                        "available for {}",
+                        "running and connected for {}",
                         seconds(tried)));
 }
 

@@ -129,7 +129,7 @@ void judge_phases(const RunRecord& record, Verdict& verdict) {
   const bool has_own_verdict = record.recovery && record.recovery->unserved_since;
   if (!record.recovered && record.reads_at_end && !has_own_verdict) {
     add_doubt(verdict, {UnknownCause::no_recovery},
-              fmt::format("no operation succeeded after healing, within {}",
+              fmt::format("no final read succeeded after healing, within {}",
                           seconds(Time(record.plan.settle))));
   }
 }

@@ -21,7 +21,7 @@ std::size_t progress_columns() {
 std::string progress_line(const RunProgress& progress) {
   std::string line =
       fmt::format("{:<12} {:5.1f} s", to_string(progress.phase), in_seconds(progress.now));
-  if (progress.phase_ends > Time::zero()) {
+  if (progress.phase_ends > Time::zero() && progress.phase_ends >= progress.now) {
     line += fmt::format(" of {:.1f} s", in_seconds(progress.phase_ends));
   }
   line += fmt::format("  ok {}  failed {}  unknown {}", progress.ok, progress.fail, progress.info);

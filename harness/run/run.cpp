@@ -473,7 +473,7 @@ class RunInProgress {
     if (record_.recovered || watch_.is_stopped()) return;
     if (record_.recovery && record_.recovery->unserved_since) return;  // that verdict says it
     record_.warnings.push_back(
-        fmt::format("no operation succeeded in the {} ms after healing", plan_.settle.count()));
+        fmt::format("no final read succeeded in the {} ms after healing", plan_.settle.count()));
   }
 
   void final_reads() {

@@ -125,6 +125,10 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   }
   if (says("lacks RETURNING")) return "Have the statement return the value.";
   if (says("expected one row")) return "Select the column itself, without an aggregate.";
+  if (says("out of range") && (operation == "write" || operation == "cas") && !says("ndex")) {
+    return "If keys have a value before their first write, clients send values up to 15 million. "
+           "Allow those, or return null for such keys.";
+  }
   if (says("row IDs")) {
     return "Have `client.read` and `client.answer` return the column or field that holds "
            "{element}.";

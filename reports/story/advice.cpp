@@ -114,6 +114,8 @@ std::string likely_cause_of(Shape shape) {
       return "This often comes from a timeout that is reported as a definite failure, although the "
              "operation may still take effect.";
     case Shape::double_cas:
+      return "This often comes from a comparison and a write that are not one atomic step, or from "
+             "a comparison with an outdated copy.";
     case Shape::came_out_twice:
       return twice_words;
     case Shape::held_by_two:

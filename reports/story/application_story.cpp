@@ -255,6 +255,7 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
     chapter.suggestions.emplace_back(
         fmt::format("If this work may take longer, {} `workload.within_ms`.",
                     has_deadline ? "raise" : "state its deadline in"));
+    if (property == "late") return period;  // rows were still arriving
     if (record.faults.empty()) {
       chapter.suggestions.emplace_back(
           "No fault was needed, so check that `client.read` returns all rows.");

@@ -8,6 +8,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/findings.hpp"
+#include "checkers/invariants/transfers.hpp"
 #include "reports/story/advice.hpp"
 #include "reports/story/chapters.hpp"
 #include "reports/story/operation_text.hpp"
@@ -94,6 +95,10 @@ void explain_half_transfer(std::int64_t total, std::span<const Operation> operat
              who_answered(*transfer), seconds(transfer->invoke_time),
              *excess > 0 ? "credit" : "debit", *excess > 0 ? "debit" : "credit"),
          {transfer->invoked_at, read.invoked_at}});
+    if (is_declined_transfer(transfer->outcome, transfer->error)) {
+      chapter.steps.push_back(
+          {"The bank declined that transfer, so neither half should ever show."});
+    }
     chapter.context_operations.push_back(*transfer);
     if (std::ranges::count(chapter.operations, read.invoked_at, &Operation::invoked_at) == 0) {
       chapter.context_operations.push_back(read);

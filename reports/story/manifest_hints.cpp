@@ -190,13 +190,17 @@ bool ignores_owners(const Report& report) {
   constexpr int min_double_grants = 3;
   const std::vector<FaultRecord>& faults = report.record->faults;
   std::map<std::optional<Value>, const Operation*> grants;
+  std::set<const Operation*> released_by_others;
   int double_grants = 0;
   for (const Operation& one : report.operations) {
     if (!faults.empty() && one.invoke_time >= faults.front().started) break;
     const Operation*& grant = grants[one.key];
     if (one.f == "release" && grant != nullptr && grant->input == one.input) grant = nullptr;
+    if (one.f == "release" && grant != nullptr && one.outcome == Outcome::ok)
+      released_by_others.insert(grant);
     if (one.f != "acquire" || one.outcome != Outcome::ok) continue;
     if (grant != nullptr && grant->input != one.input && ended_at(*grant) < one.invoke_time) {
+      if (released_by_others.contains(grant)) return true;
       ++double_grants;
     }
     grant = &one;

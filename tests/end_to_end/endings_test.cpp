@@ -35,7 +35,7 @@ TEST_F(Endings, a_promised_anomaly_that_never_came_is_unknown_after_all_attempts
   scratch.write("p.toml", plan("verdict = \"invalid\"\nattempts = 3\n"));
   const Result one = call({"run", "--plan", "p.toml", "--seed", "1", "--quiet"});
   EXPECT_EQ(one.exit_code, 2) << one.output;
-  EXPECT_EQ(times(one, "no anomaly yet"), 2u) << one.output;
+  EXPECT_EQ(times(one, "no invalid run yet"), 2u) << one.output;
   EXPECT_EQ(times(one, "the plan expected invalid, but the run did not show it"), 1u) << one.output;
   const Result many = call({"run", "--plan", "p.toml", "--seeds", "1..3", "--quiet"});
   EXPECT_EQ(many.exit_code, 2) << many.output;

@@ -104,7 +104,7 @@ TEST(JudgeService, SilenceUnderFaultsIsAGapOnlyWhereAMajorityWasLeft) {
   Observed run = good_run();
   for (auto& [name, kind] : run.service.kinds) kind.under_faults = 0;
   EXPECT_EQ(gaps(run), Reasons{"no operation succeeded while a fault was active, although a "
-                               "majority was available for 4.000 s"});
+                               "majority was running and connected for 4.000 s"});
   run.record.faults = {kill_of({"n1", "n2", "n3"}, 2, 6)};
   EXPECT_EQ(gaps(run), Reasons{}) << "it was to stop everybody";
   run.record.faults = {kill_of({"n1"}, 2, 6), kill_of({"n2"}, 2, 5)};

@@ -147,7 +147,7 @@ TEST(JudgeFaults, every_way_of_not_finishing_is_unknown) {
   EXPECT_EQ(gap([](RunRecord& r) { r.environment_error = RunError{"disk full"}; }),
             "environment error: disk full");
   EXPECT_EQ(gap([](RunRecord& r) { r.recovered.reset(); }),
-            "no operation succeeded after healing, within 20.000 s");
+            "no final read succeeded after healing, within 20.000 s");
   EXPECT_TEXT(gap([](RunRecord& r) {
                 r.connected.reset();
                 r.connectivity.broken = {{"n1", "n2", "timed out"}};

@@ -94,7 +94,7 @@ TEST(Run, a_system_that_does_not_recover_is_a_warning) {
   const RunRecord record = experiment.run();
   EXPECT_FALSE(record.recovered);
   ASSERT_EQ(record.warnings.size(), 1u);
-  EXPECT_EQ(record.warnings[0], "no operation succeeded in the 1500 ms after healing");
+  EXPECT_EQ(record.warnings[0], "no final read succeeded in the 1500 ms after healing");
   EXPECT_LE(*record.ended - *record.connected, milliseconds(1600));
 }
 
