@@ -17,7 +17,15 @@ Ledger::Flow& Ledger::flow_of(const Value& transfer) {
 
 void Ledger::note_read(const Value& balances) {
   if (!balances.is_map()) return;
-  if (flows_.empty()) initial_ = recent_reads_[1].balances = balances;
+  if (flows_.empty()) {
+    initial_ = recent_reads_[1].balances = balances;
+  } else if (balances == recent_reads_[1].balances) {
+    return;  // it may be the same snapshot, from a cache
+  }
+  ++snapshots_;
+  for (const auto& [account, balance] : balances.as_map()) {
+    lowest_balance_ = std::min(lowest_balance_, balance.is_integer() ? balance.as_integer() : 0);
+  }
   recent_reads_[0] = std::exchange(recent_reads_[1], {balances});
 }
 
@@ -40,7 +48,10 @@ void Ledger::note_outcome(const Value& transfer, Outcome outcome, bool is_declin
   Flow& flow = flow_of(transfer);
   const std::int64_t amount = transfer.integer_or("amount", 0);
   flow.possible -= amount;
-  if (outcome == Outcome::ok) flow.certain += amount;
+  if (outcome == Outcome::ok) {
+    flow.certain += amount;
+    ++acknowledged_;
+  }
   const std::int64_t from = transfer.integer_or("from", 0);
   const auto shows_funds = [&](RecentRead& read) {
     return read.balances.integer_or(std::to_string(from), 0) - read.debits[from] >= max_amount_;
@@ -52,9 +63,15 @@ void Ledger::note_outcome(const Value& transfer, Outcome outcome, bool is_declin
 }
 
 Ledger Ledger::with_funded_transfers() const {
+  constexpr std::int64_t max_transfers_per_snapshot = 4;
   Ledger copy = *this;
+  // A shortage between two reads is then rare, so one for each pair of accounts is enough.
+  const bool was_never_short =
+      lowest_balance_ >= max_amount_ && acknowledged_ <= snapshots_ * max_transfers_per_snapshot;
   for (auto& [accounts, flow] : copy.flows_) {
-    flow = {flow.certain - flow.unfunded, flow.possible + flow.unfunded};
+    const Sum doubtful =
+        was_never_short ? std::min<Sum>(flow.unfunded, max_amount_) : flow.unfunded;
+    flow = {flow.certain - doubtful, flow.possible + doubtful};
   }
   return copy;
 }

@@ -33,8 +33,9 @@ class Ledger {
   // That is ruled out if it has declined a transfer, or no source could have fallen below 20 times
   // the largest amount so far.
   bool may_have_ignored_some() const { return may_have_lacked_funds_ && !has_declined_; }
-  // Returns a copy in which an acknowledged transfer is certain only if the last two reads before
-  // it showed ample funds. Reads may be stale, so a contradiction in that copy is no proof.
+  // Returns a copy in which an acknowledged transfer is certain only if the last two different
+  // reads before it showed ample funds. Most others are too, if frequent reads never showed a
+  // shortage. Reads may be stale, so a contradiction in that copy is no proof.
   Ledger with_funded_transfers() const;
   // Returns why the transfers cannot have led to these balances; empty if they can, even if only
   // with all directions reversed, accounts counted from 1, or amounts multiplied by 100. Requires
@@ -70,6 +71,8 @@ class Ledger {
     std::map<std::int64_t, Sum> debits = {};  // sent since then, by account
   };
   std::array<RecentRead, 2> recent_reads_;
+  std::int64_t snapshots_ = 0, acknowledged_ = 0;  // reads with new balances; transfers
+  std::int64_t lowest_balance_ = INT64_MAX;        // of any read
   std::int64_t max_amount_ = 0;
   bool has_declined_ = false, may_have_lacked_funds_ = false;
 };

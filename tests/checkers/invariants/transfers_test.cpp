@@ -111,6 +111,17 @@ TEST(Transfers, a_bank_that_ignores_only_transfers_without_funds_is_valid) {
   }
 }
 
+TEST(Transfers, a_cached_read_does_not_show_funds_again) {
+  Bank bank;
+  for (int i = 0; i < 10; ++i) {
+    bank.record(2, 0, 5, Outcome::ok);
+    bank.read(Value());
+  }
+  bank.move(2, 0, 20);
+  bank.read();
+  EXPECT_EQ(bank.check(false).validity, Validity::valid);
+}
+
 TEST(Transfers, a_bank_with_plenty_of_money_ignores_none) {
   Bank bank(1000);
   bank.transfer(2, 0, 5, Outcome::ok, 0);
