@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
+#include "live/http/message.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -15,6 +16,19 @@ constexpr std::size_t max_raw_response = 4096;
 bool is_resp_length(std::string_view line) {
   return (line.starts_with('*') || line.starts_with('$')) && line.size() > 1 &&
          line.find_first_not_of("-0123456789", 1) == std::string_view::npos;
+}
+
+// Joins the chunks of an HTTP response, which may be cut off.
+std::string with_plain_body(std::string bytes) {
+  if (!bytes.starts_with("HTTP/1.")) return bytes;
+  try {
+    HttpAnswerReader response({});
+    response.feed(bytes);
+    if (!response.has_header() || response.header("Transfer-Encoding").empty()) return bytes;
+    return bytes.substr(0, bytes.find("\r\n")) + "\r\n\r\n" + response.body();
+  } catch (const HttpError&) {
+    return bytes;
+  }
 }
 
 // Leaves out what only frames a message: HTTP's headers, and the lengths of Redis's protocol.
@@ -75,7 +89,7 @@ std::vector<SentRequest> Transcriber::finish(ProcessId process, const Secrets& s
   std::vector<SentRequest> requests = *found.mapped();
   for (SentRequest& each : requests) {
     const bool is_cut = each.response.size() >= max_raw_response;
-    std::string text = without_framing(secrets.masked(std::move(each.response)));
+    std::string text = without_framing(secrets.masked(with_plain_body(std::move(each.response))));
     // The end of a response that was cut may be the beginning of a secret.
     if (is_cut) text = text.substr(0, std::min(text.size() / 2, max_transcribed_text)) + " ...";
     each.response = is_cut ? std::move(text) : shortened(text, max_transcribed_text);

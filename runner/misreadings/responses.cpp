@@ -24,7 +24,7 @@ void add_response_fields(const Value& value, const std::string& path,
   }
 }
 
-// The sizes of chunks may surround the body.
+// The status line precedes the body.
 std::map<std::string, Value> fields_of_response(const std::string& text) {
   const std::size_t begin = text.find_first_of("{["), end = text.find_last_of("}]");
   if (end == std::string::npos || begin > end) return {};
