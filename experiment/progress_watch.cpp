@@ -218,6 +218,11 @@ void ProgressWatch::note_outages(Time now) {
   };
   for (const NodeName& node : cluster_->nodes()) {
     note(nodes_[node], cluster_->status(node).state != NodeState::running, ready_);
+    // A rolling restart or a crash point may replace the process between two polls.
+    if (const auto restart =
+            supervisor_ != nullptr ? supervisor_->last_restart(node) : std::nullopt) {
+      nodes_[node].recovered = std::max(nodes_[node].recovered, *restart + ready_.value_or(Time{}));
+    }
     for (const NodeName& other : cluster_->nodes()) {
       if (other != node)
         note(links_[{node, other}], !cluster_->links().link(node, other).is_clear(), {});

@@ -510,6 +510,11 @@ bool Supervisor::is_restarting() const {
   });
 }
 
+std::optional<Time> Supervisor::last_restart(const NodeName& name) {
+  const Node& node = node_named(name);
+  return node.is_restarted ? std::optional(node.started) : std::nullopt;
+}
+
 bool Supervisor::has_corrupted_data() const {
   return std::ranges::any_of(nodes_, [](const Node& node) { return node.faults.data_corrupted; });
 }

@@ -89,6 +89,8 @@ class Supervisor final : public ForwardingCluster,
   // Returns whether a node is waiting to be restarted, or has not yet run for longer than it did in
   // its last failed start.
   bool is_restarting() const;
+  // Returns when the node's current process was started, unless it is the first one.
+  std::optional<Time> last_restart(const NodeName& node);
   void stop_restarting() { restarts_ = false; }  // workers are still restarted
   // A process may stop serving on purpose after its disk calls have failed. This restarts each such
   // process of a live run, and returns whether there was one. Call it before blaming the system.

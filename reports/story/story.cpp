@@ -239,6 +239,10 @@ void explain_stall(const RunRecord& record, Chapter& chapter) {
   Operation stall = placeholder_at(record.progress->begun);
   stall.complete_time = record.progress->begun + record.progress->within;
   chapter.faults = active_faults(record, std::span(&stall, 1));
+  if (chapter.faults->empty() && !record.simulation) {
+    chapter.faults = faults_before(record, stall.invoke_time, "");
+    chapter.are_faults_earlier = !chapter.faults->empty();
+  }
   chapter.false_alarms = {
       {"Time", "if this system may take longer, raise `progress.within` in its manifest."}};
   explain_threads(record, "", chapter);
