@@ -16,6 +16,7 @@
 #include "harness/run/service.hpp"
 #include "harness/run/update_recovery.hpp"
 #include "reports/words.hpp"
+#include "runner/service_startup.hpp"
 
 namespace faultrig {
 namespace {
@@ -199,6 +200,21 @@ std::optional<bool> arrives_with_clocks_ahead(const Trial& trial, Time first_los
   return have_all_arrived;
 }
 
+// Returns the warning about a one-shot job if the work stopped with it, before any fault.
+std::string finished_worker(const RunRecord& record, const Arrivals& arrivals) {
+  const auto is_done_after_fault = [&](const Arrivals::Request& request) {
+    return request.arrived && !record.faults.empty() &&
+           request.accepted > record.faults.front().started;
+  };
+  if (!arrivals.has_stopped() || arrivals.has_lost_elements ||
+      std::ranges::any_of(arrivals.requests, is_done_after_fault)) {
+    return "";
+  }
+  const auto warning = std::ranges::find_if(
+      record.warnings, [](const std::string& text) { return text.ends_with(job_finished_early); });
+  return warning == record.warnings.end() ? "" : *warning;
+}
+
 bool is_job_workload(const RunPlan& plan) {
   return plan.workload == "delivery" || plan.workload == "exactly_once";
 }
@@ -250,6 +266,7 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   const bool may_have_pages = !plan.workload_options.boolean("whole_reads", true);
   if (!may_have_pages && !is_job_workload(plan)) return "";
   const Arrivals arrivals = arrivals_in(trial);
+  if (std::string cause = finished_worker(trial.run.record, arrivals); !cause.empty()) return cause;
   const std::lock_guard lock(mutex_);
   if ((may_have_pages || arrivals.has_only_one()) && arrivals.has_stopped() &&
       !arrivals.has_lost_elements) {

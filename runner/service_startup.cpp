@@ -6,9 +6,11 @@
 #include <cerrno>
 #include <cstring>
 
+#include "checkers/strings.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/readiness.hpp"
 #include "live/node/node_life.hpp"
+#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
@@ -60,6 +62,28 @@ std::optional<AwaitedNode> ServiceStartup::unready_node() {
   return AwaitedNode{late->name, "was not ready"};
 }
 
+void ServiceStartup::note_in(RunRecord& record) {
+  for (const Replica& job : replicas_) {
+    if (!job.is_finished_job) continue;
+    for (FaultRecord& fault : record.faults) {
+      if (fault.ended.value_or(Time::max()) < job.finished) continue;
+      const auto claims_it_ran = [&](const FaultEvidence& evidence) {
+        return evidence.target == job.name && strings::contains(evidence.what, "running");
+      };
+      if (std::erase_if(fault.evidence, claims_it_ran) > 0) {
+        fault.evidence.push_back({job.name, "had already finished"});
+      }
+    }
+    if (has_dependents(*job.service) || job.finished <= record.ready ||
+        job.finished > record.main_ended)
+      continue;
+    const bool is_early = record.faults.empty() || job.finished < record.faults.front().started;
+    record.warnings.push_back(
+        fmt::format("{} exited with status 0 at {}; {}", job.name, seconds(job.finished),
+                    is_early ? job_finished_early : "it has `restart = false`, so it stayed down"));
+  }
+}
+
 void ServiceStartup::start(const NodeName& node) {
   Replica& replica = *std::ranges::find(replicas_, node, &Replica::name);
   if (replica.is_finished_job) return;
@@ -72,6 +96,7 @@ NodeStatus ServiceStartup::status(const NodeName& node) {
   if (replica.deadline && !replica.is_finished_job) {
     NodeStatus status = ForwardingCluster::status(node);
     replica.is_finished_job = status.how == "exit 0" && may_be_job(replica);
+    if (replica.is_finished_job && driver_ != nullptr) replica.finished = driver_->now();
     const bool is_hidden = status.how == "exit 0" && awaits_supervisor(replica);
     if (!replica.is_finished_job && !is_hidden) return status;
   }

@@ -21,6 +21,9 @@
 
 namespace faultrig {
 
+// How the warning ends if a one-shot job finished under load and before the first fault.
+inline constexpr const char* job_finished_early = "remove `restart = false` if it is a worker";
+
 class ServiceStartup final : public ForwardingCluster, public RunObserver {
  public:
   // The arguments must outlive this. `timeout`, if set, replaces each service's `ready.within`.
@@ -33,6 +36,9 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
   void on_progress(const RunProgress& progress) override;
   // Returns the first replica that is not ready yet, if any.
   std::optional<AwaitedNode> unready_node() override;
+  // Warns of jobs that finished under load, and corrects the evidence of faults that came too late
+  // for them.
+  void note_in(RunRecord& record) override;
 
   // Starts the node, but defers its first start until its dependencies are ready. Does nothing for
   // a one-shot job that has finished.
@@ -56,6 +62,7 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
     std::optional<Time> deadline = {};  // for becoming ready; set when it starts
     bool is_ready = false;
     bool is_finished_job = false;
+    Time finished{};
   };
 
   // Returns how long the replica may take to become ready.

@@ -221,6 +221,11 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
           "The request had taken effect, and was gone after {} restarted. Check that it is stored "
           "durably. If that service is only a fake, spare it with `faults = false`.",
           listed(kill->targets));
+      if (last.output.is_list() && last.output.as_list().empty()) {
+        chapter.likely_cause +=
+            " The last read was empty, so also check that `client.read` lists finished work, and "
+            "not the jobs that are waiting.";
+      }
     }
     if (is_apart) {
       chapter.likely_cause = fmt::format(

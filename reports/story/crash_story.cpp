@@ -172,7 +172,10 @@ void explain_threads(const RunRecord& record, const NodeName& subject, Chapter& 
       lines.begin(),
       fmt::format("{0} of {1} at the end (all are in nodes/{1}/threads.txt):",
                   has_blocked_thread(*first) ? "Blocked threads" : "Threads", first->name));
-  chapter.excerpt.insert(chapter.excerpt.begin(), lines.begin(), lines.end());
+  // The idle threads of a database say nothing about the application in front of it.
+  const bool is_bystander =
+      interest(*first) == 1 && std::ranges::count(record.unasked_services, first->service) > 0;
+  if (!is_bystander) chapter.excerpt.insert(chapter.excerpt.begin(), lines.begin(), lines.end());
   for (const NodeRecord& node : record.nodes) {
     if (node.threads.empty()) continue;
     chapter.details.push_back(
