@@ -68,6 +68,7 @@ class OrderStream {
     const bool is_urgent = !has_injected_ && overdue > max_wait_for_first_fault;
     return options_->waits && !is_urgent ? service.can_bear_a_fault(now) : !service.is_starved(now);
   }
+  bool restarts_nodes() const { return options_ != nullptr && options_->family == "kill"; }
   bool is_at_random_start() const { return options_ != nullptr && next_ == 0; }
   // What is in front comes so much later, and with it all that follows.
   void put_off(Duration more) { late_ += more; }
@@ -292,7 +293,8 @@ class Schedule : public Generator {
     for (OrderStream& stream : streams_) {
       if (!stream.is_at_random_start()) continue;
       const Time start = std::max(now, stream.due());
-      if (start >= quiet_.from && start < quiet_.to) stream.put_off(quiet_.to - stream.due());
+      const Time from = quiet_.from - (stream.restarts_nodes() ? quiet_.restart_time : Duration{});
+      if (start >= from && start < quiet_.to) stream.put_off(quiet_.to - stream.due());
     }
     stream_ = soonest(streams_);
   }

@@ -72,6 +72,7 @@ using TimedOrders = std::vector<TimedOrder>;  // ascending
 // A time after begin-faults in which no random fault starts.
 struct QuietPeriod {
   Time from{}, to{};
+  Duration restart_time{};  // kills stop this much earlier
 };
 
 // Returns an endless generator of random faults from at least one stream. No stream starts while

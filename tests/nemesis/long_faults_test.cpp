@@ -93,6 +93,14 @@ TEST(RandomFaults, wait_for_the_setup_only_if_it_is_late) {
   EXPECT_EQ(starts_after_setup(seconds(7), {}).front(), seconds(7));
 }
 
+TEST(RandomFaults, leave_callers_time_to_connect_before_a_long_outage) {
+  for (int at = 20; at < 30; ++at) {
+    const std::vector<ScriptedFault> outage = {{{"", "kill-one", {}, {}}, seconds(at), seconds(8)}};
+    const std::vector<Time> starts = starts_after_setup({}, quiet_period_for(outage));
+    EXPECT_GT(*std::ranges::lower_bound(starts, Time(seconds(at - 5))), seconds(at + 8)) << at;
+  }
+}
+
 TEST(RandomFaults, do_not_start_in_a_quiet_period) {
   const std::vector<Time> starts = starts_after_setup({}, {seconds(20), seconds(40)});
   EXPECT_EQ(*std::ranges::lower_bound(starts, Time(seconds(20))), seconds(40));
