@@ -369,9 +369,10 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
     return verdict;
   }
   if (!wait.furthest) {
-    add_doubt(verdict, {UnknownCause::untried_rule},
-              "no node reported a position; check [catch_up] in the manifest, and that the nodes "
-              "flush their logs");
+    add_doubt(
+        verdict, {UnknownCause::untried_rule},
+        "no node reported a position; check [catch_up] in the manifest: a `log` line must be "
+        "flushed, and a `command` must print only a number (the nodes' logs quote its failure)");
     return verdict;
   }
   verdict.statistics = {{"furthest position", std::to_string(wait.furthest->position.value_or(0))}};
@@ -396,7 +397,8 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
     } else if (replica.may_be_buffered) {
       add_doubt(verdict, {UnknownCause::silent_node, replica.node},
                 fmt::format("{} last logged position {}, and {}, but its log seems to be buffered "
-                            "or sparse; log and flush every change, or use `catch_up.command`",
+                            "or sparse, unless the pattern captures another number; log and flush "
+                            "every change, or use `catch_up.command`",
                             replica.node, *replica.position, goal));
     } else if (replica.reported > *wait.began + wait.timeout / 10) {
       add_doubt(verdict, {UnknownCause::no_recovery},

@@ -316,10 +316,7 @@ class Life {
         note_leader(status == 0);
       } else if (who == position_.pid) {
         position_.pid = -1;
-        const std::string position = status == 0 ? only_number(position_.partial) : "";
-        if (!position.empty() && position != std::exchange(last_position_, position)) {
-          say("faultrig: position " + position);
-        }
+        note_position(status);
       } else if (who == status_.pid) {
         status_.pid = -1;
         if (status == 0) note_status();
@@ -334,6 +331,24 @@ class Life {
       }
       exit_code_ = children_.size() > 1 && code == 0 ? 1 : code;
       if (is_stopping_) children_.erase(child);
+    }
+  }
+
+  void note_position(int status) {
+    std::string output = position_.partial;
+    // `wc` repeats the name of its file.
+    const std::string file = " " + life_.position.back() + "\n";
+    if (only_number(output).empty() && output.ends_with(file))
+      output.resize(output.size() - file.size());
+    const std::string position = status == 0 ? only_number(output) : "";
+    if (!position.empty() && position != std::exchange(last_position_, position)) {
+      say("faultrig: position " + position);
+    }
+    constexpr int reported_failure = 3;  // the node may still be starting before that
+    if (last_position_.empty() && ++position_failures_ == reported_failure) {
+      say(fmt::format("faultrig: catch_up.command failed ({}): {}",
+                      status == 0 ? "expected only a number" : words_for_end(status),
+                      last_output(position_.partial)));
     }
   }
 
@@ -398,6 +413,7 @@ class Life {
   bool is_ready_ = false, leads_ = false, is_stopping_ = false;
   bool must_bootstrap_ = false, reports_failures_ = false;
   std::size_t listening_ = 0;  // how many of life_.awaited have accepted a connection
+  int position_failures_ = 0;
   std::string last_position_, last_status_, last_failure_;
   steady_clock::time_point next_question_, next_position_;
   std::optional<int> exit_code_;
