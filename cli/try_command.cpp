@@ -342,6 +342,12 @@ class Tryout final : public RunObserver {
       ledger.note_outcome(transfer_, event.type == EventType::ok ? Outcome::ok : Outcome::fail,
                           false);
     } else if (event.type == EventType::ok && event.value.is_map()) {
+      const auto is_whole = [](const auto& account) { return account.second.is_integer(); };
+      if (!std::ranges::all_of(event.value.as_map(), is_whole)) {
+        problem_ =
+            "A balance is not a whole number. Use one unit for amounts and balances, as with "
+            "{amount}00 for an API that takes cents.";
+      }
       ledger.note_read(event.value);
       if (!ledger.has_initial_balances()) return;
       wrong_balance_ = ledger.with_funded_transfers().contradiction(event.value);

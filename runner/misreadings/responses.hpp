@@ -104,6 +104,8 @@ std::string explain_by_reported_count(const InvalidRun& run);
 // Returns advice if a counter's anomaly disappears when every add counts as 1, whatever its delta,
 // and otherwise "".
 std::string explain_by_ignored_amount(const InvalidRun& run);
+// Returns advice if a bank's balances have fractions but keep their total, and otherwise "".
+std::string explain_by_fractions(const InvalidRun& run);
 // Returns advice if a counter's amounts are sent as strings and its count is far too high, and
 // otherwise "".
 std::string explain_by_quoted_amount(const InvalidRun& run);

@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
+#include <cstdlib>
 #include <map>
 #include <optional>
 #include <set>
@@ -353,6 +355,29 @@ std::string explain_by_ignored_amount(const InvalidRun& run) {
   if (!is_distinct || run.recheck(operations) != Validity::valid) return "";
   return "there is no anomaly if every `add` adds one, whatever its amount; check the name of the "
          "field or parameter that holds {delta} in `client.add`";
+}
+
+// An API may take cents and show dollars. Its balances then have fractions, but a constant total.
+std::string explain_by_fractions(const InvalidRun& run) {
+  if (run.record().plan.workload != "bank" || !run.responses().contains("read")) return "";
+  constexpr double rounding_error = 1e-4;
+  std::optional<double> first_total;
+  bool has_fraction = false;
+  for (const SuccessResponse& read : run.responses().at("read")) {
+    double total = 0;
+    for (const auto& [account, balance] : run.operation_of(read).output.as_map()) {
+      std::string text = balance.to_string();
+      std::erase_if(text, [](char c) { return c == '"' || c == '$' || c == ','; });
+      const double amount = std::strtod(text.c_str(), nullptr);
+      has_fraction = has_fraction || std::abs(amount - std::round(amount)) > rounding_error;
+      total += amount;
+    }
+    if (!first_total) first_total = total;
+    if (std::abs(total - *first_total) > rounding_error) return "";
+  }
+  if (!has_fraction) return "";
+  return "the total is constant, but the balances have fractions, although all amounts are whole; "
+         "use one unit for both, as with {amount}00 for an API that takes cents";
 }
 
 // JavaScript appends an amount that is a string to the count, which gains a digit with each add.
