@@ -98,7 +98,8 @@ Verdict judge_progress(const RunRecord& record) {
   if (record.plan.progress.count() == 0) {
     verdict.procedure = "whenever a majority was healthy and connected";
     verdict.reasons = {fmt::format(
-        "no client was served for {} from {} on, although {} {}{}", seconds(Time(progress.within)),
+        "no client was served{} for {} from {} on, although {} {}{}",
+        others.empty() ? "" : " by the majority", seconds(Time(progress.within)),
         seconds(progress.begun), listed(progress.core),
         progress.core.size() == 1 ? "was running" : "were running and connected",
         others.empty() ? "" : fmt::format(", with only {} down or cut off", listed(others)))};

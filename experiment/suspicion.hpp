@@ -10,9 +10,7 @@
 
 namespace faultrig {
 
-// Values of WhyUnknown::subject.
-// An anomaly that control runs did not confirm.
-inline constexpr const char* unconfirmed_anomaly = "unconfirmed";
+// A value of WhyUnknown::subject.
 inline constexpr const char* awaits_operator = "operator";  // the manifest lets it stay down
 
 // Returns the first unknown verdict that may point to a bug, or null if there is none.

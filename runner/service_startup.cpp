@@ -72,6 +72,8 @@ void ServiceStartup::note_in(RunRecord& record) {
       };
       if (std::erase_if(fault.evidence, claims_it_ran) > 0) {
         fault.evidence.push_back({job.name, "had already finished"});
+        if (fault.targets.size() > 1 && job.finished < fault.started)
+          std::erase(fault.targets, job.name);
       }
     }
     if (has_dependents(*job.service) || job.finished <= record.ready ||

@@ -203,7 +203,9 @@ std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& rec
     return pitfall == lost_words && !record.nodes.empty() && record.faults.empty() ? "" : pitfall;
   }
   if (had("power")) return "A power failure loses writes that were acknowledged before an fsync.";
-  if (had("disk")) return "A write may have been acknowledged although storing it had failed.";
+  if (had("disk"))
+    return "A write may have been acknowledged although storing it had failed, or the system may "
+           "have taken a disk error for missing data.";
   // A queue loses elements at many times, and few of them are shown.
   if (record.plan.workload == "queue") return "";
   const bool has_kill_in_between =

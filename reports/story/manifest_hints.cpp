@@ -228,6 +228,12 @@ bool is_query_broken_without_faults(const RunRecord& record) {
          (record.faults.empty() || broken.at < record.faults.front().started);
 }
 
+bool has_only_leftover_rows(const Report& report) {
+  const std::vector<BrokenInvariant>& broken = report.record->broken_invariants;
+  return !broken.empty() && broken.front().what.find("` still returned ") != std::string::npos &&
+         std::ranges::count(report.verdicts, Validity::invalid, &Verdict::validity) == 1;
+}
+
 bool accepts_every_cas(std::span<const Operation> operations) {
   int accepted = 0;
   for (const Operation& operation : operations) {
@@ -355,6 +361,10 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   if (verdict.checker == checks::invariants && is_query_broken_without_faults(*report.record)) {
     return "No fault was needed. Either these rows are wrong, or the query selects correct ones "
            "too. If they only wait for background work, set `eventually = true`.";
+  }
+  if (verdict.checker == checks::invariants && has_only_leftover_rows(report)) {
+    return "No other check found an anomaly. Either these rows are stuck, or the query also "
+           "selects finished ones; a run with --faults none shows whether a fault is needed.";
   }
   if (report.record->plan.workload == "lock" && has_only_one_token(report.operations)) {
     return "Every acquire got the same token. Either the tokens do not increase, or "

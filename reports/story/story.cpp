@@ -11,6 +11,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/applications.hpp"
+#include "checkers/possible_anomaly.hpp"
 #include "checkers/strings.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/run/service.hpp"
@@ -245,7 +246,9 @@ void explain_stall(const RunRecord& record, Chapter& chapter) {
   }
   chapter.false_alarms = {
       {"Time", "if this system may take longer, raise `progress.within` in its manifest."}};
-  explain_threads(record, "", chapter);
+  const std::vector<NodeName>& majority = record.progress->core;
+  const bool is_part = !majority.empty() && majority.size() < record.nodes.size();
+  explain_threads(record, is_part ? majority.back() : "", chapter);
 }
 
 // Explains a run that tested too little, and suggests how to test more.
@@ -378,7 +381,11 @@ Chapter build_chapter(const Report& report, const Verdict& verdict) {
 // Returns the sort key of a chapter, lowest first: crashes, linearizability, other anomalies that
 // clients observed, other violations, and unknown verdicts.
 int chapter_rank(const Verdict& verdict) {
-  if (verdict.validity != Validity::invalid) return verdict.checker == checks::recovery ? 3 : 4;
+  if (verdict.validity != Validity::invalid) {
+    return verdict.why.subject == unconfirmed_anomaly ? 3
+           : verdict.checker == checks::recovery      ? 4
+                                                      : 5;
+  }
   if (verdict.checker == checks::crashes) return -1;
   if (std::holds_alternative<NotLinearizable>(verdict.evidence)) return 0;
   const bool is_client_anomaly = std::holds_alternative<BrokenBank>(verdict.evidence) ||
