@@ -69,6 +69,7 @@ void CatchUpWatch::take(const TraceEvent& event, Time now) {
     trails_[event.node].take(position->as_integer());
     range_ends_[event.node] = event.fields.integer_or(range_end_field, 0);
   }
+  highest_ = std::max(highest_, position->as_integer());
   CatchUpRecord::Replica& known = positions_[event.node];
   if (position->as_integer() > known.position.value_or(0))
     first_advances_.try_emplace(event.node, now);
@@ -134,6 +135,13 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
   if (falls_ > 2 * replicas_.size()) {
     return "the positions keep falling while the nodes run, so [catch_up] in the manifest seems to "
            "capture another number, or only its last digits";
+  }
+  if (reads_logs_ && (highest_ == 9 || highest_ == 99) && furthest &&
+      furthest->position < highest_) {
+    return fmt::format(
+        "the positions fell after reaching {}, so `catch_up.log` seems to capture only some of "
+        "their digits",
+        highest_);
   }
   if (std::string doubt = doubt_about_numbers(record); !doubt.empty()) return doubt;
   if (std::string doubt = doubt_about_other_lines(record); !doubt.empty()) return doubt;

@@ -61,6 +61,7 @@ class CatchUpWatch final : public RunObserver {
   std::map<NodeName, std::int64_t> range_ends_;  // `range_end_field` of each node's last position
   bool reads_logs_, has_user_setup_;
   bool has_moved_ = false;     // some node has reported two positions
+  std::int64_t highest_ = 0;   // of all positions so far
   std::size_t falls_ = 0;      // how often a position decreased without a restart
   std::set<NodeName> fallen_;  // nodes whose position has decreased for any reason
   const FaultInjector* injector_ = nullptr;

@@ -410,7 +410,8 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
           verdict.reasons.begin(),
           fmt::format("{} did not catch up within {}: it has been at {} since {}, and {}",
                       replica.node, seconds(wait.timeout), *replica.position,
-                      seconds(replica.reported), goal));
+                      seconds(replica.reported),
+                      replica.node == wait.furthest->node ? "it was further before" : goal));
     }
   }
   if (wait.behind.empty() && !wait.setup_doubt.empty()) {

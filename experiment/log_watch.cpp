@@ -192,8 +192,8 @@ void LogWatch::take_line(const NodeName& node, const std::string& line) {
 
 void LogWatch::take_whole_line(const NodeName& node, const std::string& line) {
   // The output of a command is not something that the node logged, so no pattern may match it.
+  if (line.starts_with("faultrig: catch_up.command failed")) return;
   if (line.starts_with("faultrig: ready.command failed") ||
-      line.starts_with("faultrig: catch_up.command failed") ||
       line.starts_with("faultrig: bootstrap.command failed")) {
     last_failure_[node] = visible_line(line.substr(agent_prefix.size(), 1000));
     return;
