@@ -83,6 +83,19 @@ bool has_empty_result(const Event& read) {
   return read.value.is_nil() || read.value == Value::list({});
 }
 
+// Returns the error of an SQL invariant whose last query failed, or "". A try has no checks after
+// healing, so the others are listed too, but without an error.
+std::string failed_query(const RunRecord& record) {
+  constexpr std::string_view with_error = "` could not be checked after healing: ";
+  if (!record.rules) return "";
+  for (std::string reason : record.rules->not_judged) {
+    const std::size_t at = reason.find(with_error);
+    if (at != std::string::npos && !reason.ends_with("draining"))
+      return reason.replace(at, with_error.size(), "` failed: ");
+  }
+  return "";
+}
+
 struct TriedExchange {
   bool is_request;
   std::string text;
@@ -183,6 +196,7 @@ class Tryout final : public RunObserver {
       problem = fmt::format("The invariant `{}` is already broken without faults, so check it: {}",
                             broken.property, broken.what);
     }
+    if (problem.empty()) problem = failed_query(record);
     if (problem.empty() && (!has_success_ || !(is_done_ || has_passed_setup_))) {
       problem = "Too few requests succeeded. Check `client.protocol`, the port and the logs.";
     }

@@ -9,6 +9,7 @@
 #include <deque>
 #include <limits>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "checkers/strings.hpp"
@@ -77,6 +78,17 @@ std::string offending_rows(const Value::List& rows) {
   if (rows.size() > max_shown) shown.emplace_back("...");
   return fmt::format("{} row{} ({})", rows.size(), rows.size() == 1 ? "" : "s",
                      fmt::join(shown, ", "));
+}
+
+// The numbers in these rows. They keep changing while a total catches up.
+std::multiset<Value> numbers_in_rows(const Value::List& rows) {
+  std::multiset<Value> numbers;
+  for (const Value& row : rows) {
+    for (const Value& field : row.as_list()) {
+      if (field.is_number()) numbers.insert(field);
+    }
+  }
+  return numbers;
 }
 
 class SqlInvariantWatch final : public RunObserver {
@@ -150,8 +162,10 @@ class SqlInvariantWatch final : public RunObserver {
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
     std::string late_rejection = {};
-    // The fewest rows that an eventual one has returned after healing, and when that was.
+    // The fewest rows that an eventual one has returned after healing, their numbers, and when
+    // either last changed.
     std::size_t min_rows = std::numeric_limits<std::size_t>::max();
+    std::multiset<Value> numbers = {};
     std::optional<Time> last_progress = {};
     std::string error = {};
     std::optional<BrokenInvariant> violation = {};
@@ -196,14 +210,19 @@ class SqlInvariantWatch final : public RunObserver {
           "select only the offending rows, with WHERE or HAVING");
     }
     query.has_worked = true;
+    query.error.clear();
     if (query.invariant.is_eventual && !is_final) return;
     ++results_;
     query.violation.reset();
     query.has_held_at_end = is_final && rows->as_list().empty();
     if (rows->as_list().empty()) return;
-    if (query.invariant.is_eventual && rows->as_list().size() < query.min_rows) {
+    if (query.invariant.is_eventual && rows->as_list().size() <= query.min_rows) {
+      std::multiset<Value> numbers = numbers_in_rows(rows->as_list());
+      if (rows->as_list().size() < query.min_rows || numbers != query.numbers) {
+        query.last_progress = driver_->now();
+      }
       query.min_rows = rows->as_list().size();
-      query.last_progress = driver_->now();
+      query.numbers = std::move(numbers);
     }
     query.violation = BrokenInvariant{
         query.invariant.name,

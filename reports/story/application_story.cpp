@@ -302,7 +302,9 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
         "A status such as 400 or 409 promises that nothing happened. After a timeout, the outcome "
         "is unknown.";
   } else if (request.effects() > 1) {
-    if (!has_late_second_effect(report, request)) {
+    if (has_late_second_effect(report, request)) {
+      chapter.when = "seen at " + seconds(request.reads.back().invoke_time);
+    } else {
       chapter.likely_cause = cause_of_duplicate(record, request, finding.property, has_lost_reply);
       if (finding.property != concurrent_duplicate && is_caused_by_last_copy(report, request)) {
         const Operation& accepted = request.attempts[request.attempts.size() - 2];

@@ -228,10 +228,10 @@ bool is_query_broken_without_faults(const RunRecord& record) {
          (record.faults.empty() || broken.at < record.faults.front().started);
 }
 
-bool has_only_leftover_rows(const Report& report) {
-  const std::vector<BrokenInvariant>& broken = report.record->broken_invariants;
-  return !broken.empty() && broken.front().what.find("` still returned ") != std::string::npos &&
-         std::ranges::count(report.verdicts, Validity::invalid, &Verdict::validity) == 1;
+// Whether the broken invariant is an eventual one.
+bool has_leftover_rows(const RunRecord& record) {
+  const std::vector<BrokenInvariant>& broken = record.broken_invariants;
+  return !broken.empty() && broken.front().what.find("` still returned ") != std::string::npos;
 }
 
 bool accepts_every_cas(std::span<const Operation> operations) {
@@ -359,10 +359,15 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "have a wrong field or query.";
   }
   if (verdict.checker == checks::invariants && is_query_broken_without_faults(*report.record)) {
+    if (has_leftover_rows(*report.record)) {
+      return "No fault was needed. Either these rows are stuck, or the query selects finished ones "
+             "too. If the work takes longer, raise `workload.within_ms`.";
+    }
     return "No fault was needed. Either these rows are wrong, or the query selects correct ones "
            "too. If they only wait for background work, set `eventually = true`.";
   }
-  if (verdict.checker == checks::invariants && has_only_leftover_rows(report)) {
+  if (verdict.checker == checks::invariants && has_leftover_rows(*report.record) &&
+      std::ranges::count(report.verdicts, Validity::invalid, &Verdict::validity) == 1) {
     return "No other check found an anomaly. Either these rows are stuck, or the query also "
            "selects finished ones; a run with --faults none shows whether a fault is needed.";
   }
