@@ -1,4 +1,4 @@
-"""A bank that acknowledges every transfer. It ignores those without funds, and all after a limit."""
+"""A bank that acknowledges all transfers, but ignores those without funds or past a limit."""
 import itertools
 import sys
 import threading

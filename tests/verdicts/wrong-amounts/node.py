@@ -11,7 +11,8 @@ def route(method, path, body):
         if path == "/add":
             amounts.append(body["n"])
         elif path == "/count":
-            return 200, "".join(amounts) if amounts and isinstance(amounts[0], str) else sum(amounts)
+            is_text = amounts and isinstance(amounts[0], str)
+            return 200, "".join(amounts) if is_text else sum(amounts)
         elif path == "/dollars":
             return 200, [60 + (cents - 60) / 100 for cents in balances]
         elif method == "POST" and balances[body["from"]] >= (amount := body.get("amount", 1)):
