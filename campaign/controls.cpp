@@ -13,6 +13,7 @@
 #include "campaign/campaign.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/capped_list.hpp"
 #include "checkers/promises.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/faults/fault_catalog.hpp"
@@ -131,7 +132,8 @@ Value::List links_between_services(const TargetManifest& manifest, const RunReco
 Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_view purpose,
                   const Cancellation& cancellation) {
   const bool is_stored = trial.request.is_stored;
-  if (is_stored && !runner.output().quiet && trial.result.findings.empty()) {
+  if (is_stored && !runner.output().quiet && trial.result.findings.empty() &&
+      std::ranges::none_of(trial.result.verdicts, is_unknown_for_page_size)) {
     fmt::print(stderr, "unknown outcomes may hide losses, so next is a control run {}\n", purpose);
   } else if (is_stored && !runner.output().quiet) {
     fmt::print(stderr, "checking the finding with a control run {}\n", purpose);
@@ -141,6 +143,22 @@ Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_
                      .is_stored = is_stored,
                      .control_of = trial.folder},
                     cancellation);
+}
+
+// Returns a function that makes control runs whose own findings count. An error makes one unknown.
+auto checked_controls(Runner& runner, const Trial& trial, const Cancellation& cancellation) {
+  return [&](RunPlan plan, std::string_view kind) {
+    Trial control{.request = {}};
+    try {
+      control = run_control(runner, trial, std::move(plan), kind, cancellation);
+      ignore_goals(control.result);  // goals apply to the full plan, not to this run
+      control.result.ignore(limits_verdict);
+    } catch (const std::exception& error) {
+      control.result.validity = Validity::unknown;
+      control.result.environment_error = error.what();
+    }
+    return control;
+  };
 }
 
 }  // namespace
@@ -301,7 +319,11 @@ class ControlRuns::Examination {
 
 std::vector<Trial> ControlRuns::review(Trial& trial) {
   if (runner_.traits().is_deterministic) return {};
-  if (trial.result.validity != Validity::invalid) return review_unknown_outcomes(trial);
+  if (trial.result.validity != Validity::invalid) {
+    const auto paged = std::ranges::find_if(trial.result.verdicts, is_unknown_for_page_size);
+    return paged == trial.result.verdicts.end() ? review_unknown_outcomes(trial)
+                                                : review_page_size(trial, paged->checker);
+  }
   review_missing_work(trial);
   if (trial.result.validity != Validity::invalid) return {};
   if (!instruments_of(trial.run.record.plan).any()) {
@@ -344,20 +366,9 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
   }
   RunPlan plain = control_plan(trial, ControlKind::without_instruments);
   remove_stalls(plain, record);
-  const auto make = [&](RunPlan plan, std::string_view kind) {
-    Trial control{.request = {}};
-    try {
-      control = run_control(runner_, trial, std::move(plan), kind, cancellation_);
-      ignore_goals(control.result);  // goals apply to the full plan, not to this run
-      control.result.ignore(limits_verdict);
-    } catch (const std::exception& error) {
-      control.result.validity = Validity::unknown;
-      control.result.environment_error = error.what();
-    }
-    return control;
-  };
   MaskedLosses found = masked_losses_.check(
-      trial, plain, links_between_services(runner_.experiment().manifest, record), make);
+      trial, plain, links_between_services(runner_.experiment().manifest, record),
+      checked_controls(runner_, trial, cancellation_));
   if (found.reason.empty()) return {};
   // The end of a budget says nothing about the system, whereas Ctrl-C leaves the check undone.
   const bool is_out_of_time = cancellation_.is_requested() && !cancellation_.is_by_signal();
@@ -377,6 +388,33 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
   const std::lock_guard lock(mutex_);
   for (const Finding& finding : findings) confirm(finding);
   return {std::move(*found.control)};
+}
+
+std::vector<Trial> ControlRuns::review_page_size(Trial& trial, const std::string& check) {
+  const RunRecord& record = trial.run.record;
+  if (!ran_to_completion(trial) || record.interrupted || cancellation_.is_requested() ||
+      !record.plan.workload_script.empty()) {
+    return {};
+  }
+  RunPlan plain = control_plan(trial, ControlKind::without_instruments);
+  remove_stalls(plain, record);
+  std::optional<Trial> control = missing_work_.repeat_if_unpaged(
+      trial, plain, checked_controls(runner_, trial, cancellation_));
+  if (!control) return {};
+  review_missing_work(*control);
+  if (control->result.validity != Validity::invalid) return {};
+  const std::string reason = fmt::format(
+      "the list stopped at a usual page size, but it grew longer in one control run, and another "
+      "showed `{}`",
+      shown(control->result.findings.front().name()));
+  for (std::vector<Verdict>* verdicts : {&trial.result.verdicts, &trial.run.judgement.verdicts}) {
+    for (Verdict& verdict : *verdicts) {
+      if (verdict.checker == check) verdict.reasons = {reason};
+    }
+  }
+  const std::lock_guard lock(mutex_);
+  for (const Finding& finding : control->result.findings) confirm(finding);
+  return {std::move(*control)};
 }
 
 void ControlRuns::review_missing_work(Trial& trial) {

@@ -80,6 +80,9 @@ class ControlRuns {
   // them. If one does, or cannot be made, this run becomes unknown. Returns the control run that
   // confirms a loss, if any.
   std::vector<Trial> review_unknown_outcomes(Trial& trial);
+  // Tests whether a list that stopped at a usual page size really has pages. Returns the control
+  // run that confirms stopped work instead, if any.
+  std::vector<Trial> review_page_size(Trial& trial, const std::string& check);
   // Sets the run's finding of missing updates aside if `missing_work_` finds a harmless cause.
   void review_missing_work(Trial& trial);
   // Lists a finding as unconfirmed because of `cause`, and keeps the first run that it applies to.

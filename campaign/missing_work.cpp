@@ -140,21 +140,25 @@ RunPlan measuring_plan(RunPlan plan, milliseconds duration) {
   return plan;
 }
 
-// Returns whether the list stops at the same length in a run whose only fault is a restart.
-bool stops_at_same_length(const Trial& trial, const Arrivals& original, const RunPlan& plain,
-                          const MissingWorkControls::MakeRun& make) {
+enum class ListLength { same, longer, other };
+
+// Makes a run whose only fault is a restart, and compares its list with the original one.
+ListLength length_after_restart(const Trial& trial, const Arrivals& original, const RunPlan& plain,
+                                const MissingWorkControls::MakeRun& make) {
   const milliseconds restart =
       std::min(since_start(trial, original.full_since), plain.duration) + std::chrono::seconds(2);
   RunPlan plan = measuring_plan(plain, restart + load_after_restart);
   plan.fault_script = {script_step_of("kill-all", restart, milliseconds(100))};
   const Trial control = make(std::move(plan), "that shows whether the list has a page size");
-  if (!is_complete(control)) return false;
+  if (!is_complete(control)) return ListLength::other;
   const Arrivals again = arrivals_in(control);
   // A page that is limited in bytes holds about as many. It must have been full before the restart.
   const auto [shorter, longer] = std::minmax(again.max_length, original.max_length);
-  return shorter == longer ||
-         (20 * (longer - shorter) <= longer && again.has_stopped() &&
-          since_start(control, again.full_since) + std::chrono::seconds(1) < restart);
+  const bool is_same = shorter == longer ||
+                       (20 * (longer - shorter) <= longer && again.has_stopped() &&
+                        since_start(control, again.full_since) + std::chrono::seconds(1) < restart);
+  if (is_same) return ListLength::same;
+  return again.max_length > original.max_length ? ListLength::longer : ListLength::other;
 }
 
 // Repeats the faults and then sets the clocks ahead. Returns whether all jobs that the faults left
@@ -259,6 +263,24 @@ std::string MissingWorkControls::cause_of_refusals(const Trial& trial, const Run
       shown(cached->second));
 }
 
+std::optional<Trial> MissingWorkControls::repeat_if_unpaged(const Trial& trial,
+                                                            const RunPlan& plain,
+                                                            const MakeRun& make) {
+  const Arrivals arrivals = arrivals_in(trial);
+  const std::lock_guard lock(mutex_);
+  if (is_cap_.contains(arrivals.max_length)) return std::nullopt;
+  const ListLength length = length_after_restart(trial, arrivals, plain, make);
+  is_cap_[arrivals.max_length] = length == ListLength::same;
+  if (length != ListLength::longer) return std::nullopt;
+  RunPlan plan = plain;
+  plan.workload_options.set("whole_reads", true);
+  Trial again = make(std::move(plan), "that repeats the faults, since the list can be longer");
+  // The list may still have larger pages, which an unhindered run would fill.
+  const std::size_t max_length = arrivals.max_length + min_trailing_requests;
+  if (!is_complete(again) || arrivals_in(again).max_length > max_length) return std::nullopt;
+  return again;
+}
+
 std::string MissingWorkControls::harmless_cause(const Finding& finding, const Trial& trial,
                                                 const RunPlan& plain, const MakeRun& make) {
   if (finding.check == checks::recovery) return cause_of_refusals(trial, plain, make);
@@ -271,7 +293,8 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   if ((may_have_pages || arrivals.has_only_one()) && arrivals.has_stopped() &&
       !arrivals.has_lost_elements) {
     if (!is_cap_.contains(arrivals.max_length)) {
-      is_cap_[arrivals.max_length] = stops_at_same_length(trial, arrivals, plain, make);
+      is_cap_[arrivals.max_length] =
+          length_after_restart(trial, arrivals, plain, make) == ListLength::same;
     }
     if (!is_cap_.at(arrivals.max_length)) return "";
     if (arrivals.has_only_one()) {

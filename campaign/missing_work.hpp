@@ -13,7 +13,7 @@
 // These runs only measure. They inject kills and clock jumps that the user did not ask for, so
 // their own findings are not reported.
 //
-// Cost: for a campaign, one run for each length at which a list stops, at most two for leases, and
+// Cost: for a campaign, up to two runs for each length at which a list stops, two for leases, and
 // one for each error with which updates are refused.
 #pragma once
 
@@ -44,6 +44,11 @@ class MissingWorkControls {
   // script.
   std::string harmless_cause(const Finding& finding, const Trial& trial, const RunPlan& plain,
                              const MakeRun& make);
+
+  // For a run whose list stopped at a usual page size: if a control run shows a longer list,
+  // repeats the run without allowing for pages, and returns that. It does so once for each length.
+  std::optional<Trial> repeat_if_unpaged(const Trial& trial, const RunPlan& plain,
+                                         const MakeRun& make);
 
  private:
   // Does the work of `harmless_cause` for refused updates, by repeating the run without faults.

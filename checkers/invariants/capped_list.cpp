@@ -19,6 +19,8 @@ constexpr std::size_t common_page_sizes[] = {
     5,   10,  12,  15,  16,  20,  24,  25,  30,  32,  36,  40,   48,   50,   60,   64,   75,
     100, 101, 120, 128, 150, 200, 250, 256, 300, 500, 512, 1000, 1001, 1024, 2000, 5000, 10'000};
 
+constexpr const char* or_work_stopped = ", unless the work stopped there";
+
 bool is_list_read(const Operation& operation) {
   return operation.f == "read" && operation.output.is_list();
 }
@@ -132,7 +134,14 @@ std::string why_list_seems_capped(const History& history, const Operation& last_
       "pages{}; make `client.read` return the whole list, or set `workload.whole_reads = true` if "
       "it does",
       count_of(missing.size(), "acknowledged request"), count_of(length, "element"),
-      has_stopped_at_page_size ? ", unless the work stopped there" : "");
+      has_stopped_at_page_size ? or_work_stopped : "");
+}
+
+bool is_unknown_for_page_size(const Verdict& verdict) {
+  return verdict.validity == Validity::unknown &&
+         std::ranges::any_of(verdict.reasons, [](const std::string& reason) {
+           return reason.find(or_work_stopped) != std::string::npos;
+         });
 }
 
 std::unique_ptr<Checker> allowing_for_pages(std::unique_ptr<Checker> set_checker) {

@@ -18,6 +18,9 @@ namespace faultrig {
 std::string why_list_seems_capped(const History& history, const Operation& last_read,
                                   bool is_growing);
 
+// Returns whether the verdict is unknown only because the list stopped at a usual page size.
+bool is_unknown_for_page_size(const Verdict& verdict);
+
 // Wraps `set_checker` so that its verdict is unknown if pagination could explain all of its
 // findings.
 std::unique_ptr<Checker> allowing_for_pages(std::unique_ptr<Checker> set_checker);

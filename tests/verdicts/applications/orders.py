@@ -24,7 +24,7 @@ def add(order):
             return
         if mode == "check-then-insert":
             time.sleep(0.1)
-        if mode == "stuck-after-17" and len(orders) >= orders_at_start + 17:
+        if mode.startswith("stuck-after-") and len(orders) >= orders_at_start + int(mode[-2:]):
             return
         keys.add(order)
         print(order, file=journal)
