@@ -10,6 +10,49 @@
 #include "checkers/strings.hpp"
 
 namespace faultrig {
+namespace {
+
+// Looks at each transfer with funds that is the only one between two reads, so transfers without
+// funds cannot blur the result. Returns "" unless many of them moved another amount than their own.
+std::string describe_wrong_amounts(const History& history) {
+  constexpr int min_wrong = 10;
+  const Operation *before = nullptr, *transfer = nullptr;
+  int since_read = 0, isolated = 0, visible = 0, wrong = 0;
+  std::string example;
+  for (const Operation& one : history.operations()) {
+    if (one.f == "transfer" && one.outcome != Outcome::fail) {
+      transfer = &one;
+      ++since_read;
+    }
+    if (one.f != "read" || one.outcome != Outcome::ok) continue;
+    const Operation* const first = std::exchange(before, &one);
+    if (std::exchange(since_read, 0) != 1 || first == nullptr || transfer == nullptr ||
+        first->completed_at > transfer->invoked_at || transfer->completed_at > one.invoked_at) {
+      continue;
+    }
+    const auto balance = [&](const Operation& read, const char* side) {
+      return static_cast<double>(
+          read.output.integer_or(transfer->input.field_or_nil(side).to_string(), 0));
+    };
+    const auto amount = static_cast<double>(transfer->input.integer_or("amount", 0));
+    if (balance(*first, "from") < amount) continue;
+    ++isolated;
+    const double moved = balance(*first, "from") - balance(one, "from");
+    if (moved <= 0 || moved != balance(one, "to") - balance(*first, "to")) continue;
+    ++visible;
+    if (moved != amount && moved != 100 * amount && ++wrong == 1) {
+      example = fmt::format("one of {} moved {}", amount, moved);
+    }
+  }
+  // Stale reads show other transfers, which often concern other accounts or the other direction.
+  if (wrong < min_wrong || 4 * wrong < visible || 10 * visible < 9 * isolated) return "";
+  return fmt::format(
+      "transfers seem to move a wrong amount: the reads just before and after {} of them show "
+      "that; for example, {}. Check the field that holds the amount",
+      wrong, example);
+}
+
+}  // namespace
 
 Ledger::Flow& Ledger::flow_of(const Value& transfer) {
   return flows_[{transfer.integer_or("from", 0), transfer.integer_or("to", 0)}];
@@ -174,6 +217,11 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
     if (ledger.contradiction(read->output).empty() && !ledger.is_reversed(read->output)) continue;
     const std::string contradiction = expected.contradiction(read->output);
     const bool is_reversed = expected.is_reversed(read->output);
+    if (const std::string wrong = may_have_ignored ? describe_wrong_amounts(history) : "";
+        !wrong.empty()) {
+      add_doubt(verdict, {UnknownCause::undecided, possible_anomaly}, wrong);
+      break;
+    }
     if (contradiction.empty() && !is_reversed) return verdict;
     if (may_have_ignored && !is_reversed) {
       add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},

@@ -96,6 +96,23 @@ TEST(Transfers, a_bank_that_never_declines_is_unknown_if_it_ignores_a_transfer_w
   EXPECT_EQ(bank.check(false).validity, Validity::unknown);
 }
 
+TEST(Transfers, a_poor_bank_that_always_moves_the_same_amount_is_never_valid) {
+  for (unsigned seed = 0; seed < 100; ++seed) {
+    std::mt19937 random(seed);
+    const auto below = [&](unsigned limit) { return static_cast<int>(random() % limit); };
+    Bank bank(-19);
+    for (int i = 0; i < 300; ++i) {
+      const int from = below(3), to = (from + 1 + below(2)) % 3;
+      bank.record(from, to, 1 + below(5), Outcome::ok);
+      bank.move(static_cast<std::size_t>(from), static_cast<std::size_t>(to),
+                bank.balance(from) > 0 ? 1 : 0);
+      if (below(2) == 0) bank.read(Value());
+    }
+    bank.read();
+    EXPECT_EQ(bank.check(false).validity, Validity::unknown) << seed;
+  }
+}
+
 TEST(Transfers, a_bank_that_ignores_only_transfers_without_funds_is_valid) {
   for (unsigned seed = 0; seed < 300; ++seed) {
     std::mt19937 random(seed);
