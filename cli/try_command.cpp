@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "checkers/history/shown_text.hpp"
-#include "checkers/invariants/transfers.hpp"
 #include "checkers/models/catalog.hpp"
 #include "cli/flag_definitions.hpp"
 #include "cli/resolve/merge.hpp"
+#include "cli/try_amounts.hpp"
 #include "cli/try_locks.hpp"
 #include "cli/try_rows.hpp"
 #include "experiment/role_proposals.hpp"
@@ -137,15 +137,15 @@ class Tryout final : public RunObserver {
         steps_(with_other_nodes(experiment.plan)),
         workers_(std::min(experiment.plan.nodes, experiment.plan.clients)),
         is_script_(is_script_name(experiment.plan.workload)),
-        is_counter_(experiment.plan.workload == "counter"),
         is_exactly_once_(experiment.plan.workload == "exactly_once") {
     const Options client =
         live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
     is_http_ = client.text("protocol", "") == "http" && !client.has("command");
     if (is_exactly_once_ || experiment.plan.workload == "delivery") rows_.emplace();
+    if (experiment.plan.workload == "counter") counts_.emplace();
     if (!is_http_ || is_script_) return;
     if (experiment.plan.workload == "lock" && experiment.plan.clients > 1) locks_.emplace();
-    if (experiment.plan.workload == "bank") ledger_.emplace();
+    if (experiment.plan.workload == "bank") balances_.emplace();
     clients_->on_http = [this](bool is_request, std::string_view bytes) {
       if (wire_.empty() || is_request || wire_.back().is_request) wire_.push_back({is_request, ""});
       wire_.back().text += bytes;
@@ -209,11 +209,11 @@ class Tryout final : public RunObserver {
             visible_line(listed(separate_)));
       } else if (rows_ && !rows_->skipped_row().empty()) {
         fmt::print("{}\n", rows_->skipped_row());
-      } else if (!wrong_balance_.empty()) {
+      } else if (balances_ && !balances_->mismatch().empty()) {
         fmt::print(
             "The requests succeed, but the balances do not fit: {}.\nThat is fine if transfers "
             "take a while. Otherwise, check the fields of `client.transfer`.\n",
-            visible_line(wrong_balance_));
+            visible_line(balances_->mismatch()));
       } else if (silent_.empty()) {
         fmt::print("The requests work as expected.\n");
       } else {
@@ -254,10 +254,11 @@ class Tryout final : public RunObserver {
 
   void on_event(const Event& event) override {
     if (!began_) began_ = moved_ = event.time;
-    if (is_counter_ && event.type == EventType::invoke && event.value.is_integer()) {
-      max_count_ += std::max<std::int64_t>(event.value.as_integer(), 0);
+    if (counts_ && !is_done_) counts_->on_event(event);
+    if (balances_ && !is_done_) {
+      balances_->on_event(event);
+      if (!balances_->problem().empty()) problem_ = balances_->problem();
     }
-    if (ledger_ && !is_done_) see_balances(*ledger_, event);
     if (rows_ && !is_done_) rows_->on_event(event);
     if (locks_ && !is_done_) locks_->on_event(event);
     if (is_done_ || event.type == EventType::invoke) return;
@@ -285,8 +286,11 @@ class Tryout final : public RunObserver {
       return;
     }
     // A server that answers reads may still be preparing for writes.
+    // A rejected value is smaller the second time, if an offset was added to it.
+    const auto status = http_status_in(event.error.value_or(""));
     const bool may_repeat =
-        !steps_.empty() && event.f == "write" && http_status_in(event.error.value_or("")) >= 500;
+        !steps_.empty() && event.f == "write" &&
+        (status >= 500 || (write_errors_ == 0 && (status == 400 || status == 422)));
     if (may_repeat && ++write_errors_ < try_write_errors) return;
     print(event, wire.empty() ? decoded_[event.process] : wire);
     if (steps_.empty()) {
@@ -326,12 +330,16 @@ class Tryout final : public RunObserver {
     const std::string_view word = event.error ? error_prefix(*event.error) : "";
     if (word == cut_off_word) return;
     if (is_mistake) problem_ = problem_with({}, event, is_http_);
-    is_done_ = is_mistake || (setup_->has_passed() && (!is_counter_ || event.f == "read"));
+    is_done_ = is_mistake || (setup_->has_passed() && (!counts_ || event.f == "read"));
     if (is_done_ && !is_mistake && locks_) {
       is_done_ = locks_->has_seen_enough();
       if (is_done_) problem_ = locks_->problem();
     }
-    if (is_counter_ && event.type == EventType::ok && event.value.is_integer()) see_count(event);
+    if (counts_ && event.f == "read" && event.type == EventType::ok && event.value.is_integer()) {
+      const std::int64_t count = event.value.as_integer();
+      is_done_ = counts_->is_too_high(count) || (is_done_ && !counts_->is_ambiguous(count));
+      if (is_done_) problem_ = counts_->problem(count);
+    }
     if (rows_ && !is_mistake) see_rows(*rows_, event);
     if (printed_outcomes_.emplace(event.f, word).second || is_done_) {
       if (unprinted_ > 0)
@@ -346,50 +354,6 @@ class Tryout final : public RunObserver {
     if (is_exactly_once_ && event.f == "read") problem_ = rows.repeated_row();
     has_passed_setup_ = has_passed_setup_ || is_done_;
     is_done_ = !problem_.empty() || (is_done_ && !rows.should_wait(event.time));
-  }
-
-  void see_balances(Ledger& ledger, const Event& event) {
-    if (event.f == "transfer" && event.type == EventType::invoke) {
-      transfer_ = event.value;
-      ledger.note_sent(transfer_);
-    } else if (event.f == "transfer" && event.type != EventType::info) {
-      ledger.note_outcome(transfer_, event.type == EventType::ok ? Outcome::ok : Outcome::fail,
-                          false);
-    } else if (event.type == EventType::ok && event.value.is_map()) {
-      const auto is_whole = [](const auto& account) { return account.second.is_integer(); };
-      if (!std::ranges::all_of(event.value.as_map(), is_whole)) {
-        problem_ =
-            "A balance is not a whole number. Use one unit for amounts and balances, as with "
-            "{amount}00 for an API that takes cents.";
-      }
-      ledger.note_read(event.value);
-      if (!ledger.has_initial_balances()) return;
-      wrong_balance_ = ledger.with_funded_transfers().contradiction(event.value);
-    }
-  }
-
-  // A count may lag, so it is only compared with what the adds so far have summed to.
-  void see_count(const Event& event) {
-    const std::int64_t number = event.value.as_integer();
-    if (event.f != "read") return sums_.push_back(sums_.back() + number);
-    if (number > max_count_) {
-      is_done_ = true;
-      problem_ = fmt::format(
-          "The count rose by {}, although at most {} was added. Check that {{delta}} is sent as a "
-          "number, and that `client.answer` names the count.",
-          number, max_count_);
-      return;
-    }
-    const std::int64_t adds = std::ssize(sums_) - 1;
-    if (!is_done_ || number != adds || number == sums_.back()) return;
-    is_done_ = std::ranges::count(sums_, number) == 0;  // else a later read decides
-    if (!is_done_) return;
-    problem_ = fmt::format(
-        "The count rose by {0} after {0} adds that sum to {1}, so their amount seems to be "
-        "ignored. "
-        "Check the field that holds {{delta}} in `client.add`, or remove it if each request adds "
-        "one.",
-        adds, sums_.back());
   }
 
   std::string shown_safely(const std::string& line) const {
@@ -425,18 +389,15 @@ class Tryout final : public RunObserver {
   const TargetManifest& manifest_;
   const std::vector<TryStep> steps_;
   const int workers_;  // each has a node of its own
-  const bool is_script_, is_counter_;
+  const bool is_script_;
   bool is_exactly_once_;
   std::optional<RowComparison> rows_;
   bool has_passed_setup_ = false;  // the run may end while a skipped row is awaited
   std::optional<LockHandovers> locks_;
-  std::optional<Ledger> ledger_;
-  Value transfer_;             // the one in flight
-  std::string wrong_balance_;  // of the last read
-  std::int64_t max_count_ = 0;
+  std::optional<BalanceComparison> balances_;
+  std::optional<CountComparison> counts_;
   Value last_id_;
-  std::vector<std::int64_t> sums_ = {0};  // of a counter, after each add
-  const SetupCheck* setup_ = nullptr;     // valid while the run lasts; may be null
+  const SetupCheck* setup_ = nullptr;  // valid while the run lasts; may be null
   std::set<std::pair<std::string, std::string>> printed_outcomes_;
   int first_worker_ = 0;
   Time moved_{};  // to that worker

@@ -16,6 +16,7 @@
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/generators/run_facts.hpp"
+#include "harness/run/operation_errors.hpp"
 #include "harness/run/service.hpp"
 #include "workloads/application_replies.hpp"
 #include "workloads/forwarding_codec.hpp"
@@ -76,6 +77,11 @@ std::int64_t offset_of_run(std::int64_t start_second) {
   return unlikely_number + step * offset_step;
 }
 
+std::int64_t offset_for_16_bits(std::int64_t offset) {
+  constexpr std::int64_t first = 10'100, step = 300, offsets = 60;
+  return first + offset / offset_step % offsets * step;
+}
+
 bool is_not_found(const Value& body) {
   return body.integer_or("code", 0) == static_cast<std::int64_t>(ErrorCode::key_does_not_exist);
 }
@@ -111,6 +117,7 @@ class WithoutExistingData final : public ForwardingCodec {
       data_->plain_keys.insert(key);
     }
     if (!data_->is_shifted(key)) return body;
+    if (invocation.f == "write" || invocation.f == "cas") ++possible_updates_;
     for (const char* field : {"value", "from", "to"}) {
       if (!body.field_or_nil(field).is_integer()) continue;
       body = with_field(body, field, body.integer_or(field, 0) + data_->offset);
@@ -122,7 +129,14 @@ class WithoutExistingData final : public ForwardingCodec {
     data_->has_written = data_->has_written || body.string_or("type", "") == "write_ok";
     const Value key = invocation.key.value_or(Value());
     if (invocation.f == "read" && is_wrong_path(body)) return read_path_mistake();
-    if (value == nullptr) return ForwardingCodec::reply(invocation, body);
+    if (value == nullptr) {
+      Completion completion = ForwardingCodec::reply(invocation, body);
+      if ((invocation.f == "write" || invocation.f == "cas") && data_->is_shifted(key) &&
+          completion.outcome == Outcome::fail) {
+        note_failed_update(completion.error.value_or(""));
+      }
+      return completion;
+    }
     node_ = invocation.node;
     if (!data_->has_templates) {
       return ForwardingCodec::reply(invocation,
@@ -143,6 +157,16 @@ class WithoutExistingData final : public ForwardingCodec {
   }
 
  private:
+  // A column may be too narrow for the offset, which can change while no key may have got it.
+  void note_failed_update(const std::string& error) const {
+    const auto status = http_status_in(error);
+    was_value_rejected_ = was_value_rejected_ || status == 400 || status == 422 ||
+                          strings::contains_any(strings::lower_case(error), {"out of range"});
+    if (--possible_updates_ == 0 && was_value_rejected_ && data_->offset >= unlikely_number) {
+      data_->offset = offset_for_16_bits(data_->offset);
+    }
+  }
+
   bool is_wrong_path(const Value& body) const {
     return data_->doubts_read_path && data_->has_written && !data_->has_read_number &&
            is_not_found(body);
@@ -233,7 +257,9 @@ class WithoutExistingData final : public ForwardingCodec {
   }
 
   std::shared_ptr<ExistingData> data_;
-  mutable std::string node_;  // of the reply that is being read
+  mutable std::string node_;                   // of the reply that is being read
+  mutable std::int64_t possible_updates_ = 0;  // sent with the offset, and not known to have failed
+  mutable bool was_value_rejected_ = false;
 };
 
 // What is dequeued before the first enqueue was there before. That also shows how the empty queue

@@ -31,11 +31,13 @@ def route(method, path):
             backlog = {"backlog": 20, "restless": 10**6}.get(mode, 0)
             earlier_jobs = min(int((time.monotonic() - started) * 20), backlog)
             return 200, f"{count}.00" if mode == "text" else count + earlier_jobs
-        if method == "PUT":
+        if method == "PUT" and mode.startswith("narrow") and int(argument[0]) >= 2**15:
+            return 422, "too large"
+        if method == "PUT" and not (mode == "narrow-write-once" and key in items):
             items[key] = int(argument[0])
         if mode == "constant":
             return 200, 7
-        return 200, items.get(key, 0 if mode == "zero-by-default" else None)
+        return 200, items.get(key, 0 if mode.startswith(("zero", "narrow")) else None)
 
 
 serve(route)

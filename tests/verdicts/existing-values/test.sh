@@ -11,3 +11,6 @@ expect_exit 0 "${run[@]}" -w counter --set target.mode=text --set workload.consi
 expect_output 'the counter began at 42'
 expect_exit 0 "${run[@]}" --set target.mode=later-keys
 expect_exit 0 "${run[@]}" --set target.mode=earlier-run
+expect_exit 0 "${run[@]}" --set target.mode=narrow
+expect_exit 1 "${run[@]}" --set target.mode=narrow-write-once
+expect_exit 0 faultrig try ./target.toml --set target.mode=narrow

@@ -1,0 +1,59 @@
+#include "cli/try_amounts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace faultrig {
+
+void BalanceComparison::on_event(const Event& event) {
+  if (event.f == "transfer" && event.type == EventType::invoke) {
+    transfer_ = event.value;
+    ledger_.note_sent(transfer_);
+  } else if (event.f == "transfer" && event.type != EventType::info) {
+    ledger_.note_outcome(transfer_, event.type == EventType::ok ? Outcome::ok : Outcome::fail,
+                         false);
+  } else if (event.f == "read" && event.type == EventType::ok && event.value.is_map()) {
+    const auto is_whole = [](const auto& account) { return account.second.is_integer(); };
+    if (!std::ranges::all_of(event.value.as_map(), is_whole)) {
+      problem_ =
+          "A balance is not a whole number. Use one unit for amounts and balances, as with "
+          "{amount}00 for an API that takes cents.";
+    }
+    ledger_.note_read(event.value);
+    if (!ledger_.has_initial_balances()) return;
+    mismatch_ = ledger_.with_funded_transfers().contradiction(event.value);
+  }
+}
+
+void CountComparison::on_event(const Event& event) {
+  if (event.f == "read" || !event.value.is_integer()) return;
+  const std::int64_t delta = event.value.as_integer();
+  if (event.type == EventType::invoke) max_count_ += std::max<std::int64_t>(delta, 0);
+  if (event.type == EventType::ok) sums_.push_back(sums_.back() + delta);
+}
+
+bool CountComparison::counts_requests(std::int64_t count) const {
+  return count == std::ssize(sums_) - 1 && count != sums_.back();
+}
+
+bool CountComparison::is_ambiguous(std::int64_t count) const {
+  return counts_requests(count) && std::ranges::count(sums_, count) > 0;
+}
+
+std::string CountComparison::problem(std::int64_t count) const {
+  if (is_too_high(count)) {
+    return fmt::format(
+        "The count rose by {}, although at most {} was added. Check that {{delta}} is sent as a "
+        "number, and that `client.answer` names the count.",
+        count, max_count_);
+  }
+  if (!counts_requests(count)) return "";
+  return fmt::format(
+      "The count rose by {0} after {0} adds that sum to {1}, so their amount seems to be ignored. "
+      "Check the field that holds {{delta}} in `client.add`, or remove it if each request adds "
+      "one.",
+      count, sums_.back());
+}
+
+}  // namespace faultrig
