@@ -20,10 +20,19 @@ void BalanceComparison::on_event(const Event& event) {
           "A balance is not a whole number. Use one unit for amounts and balances, as with "
           "{amount}00 for an API that takes cents.";
     }
+    listed_ = std::ssize(event.value.as_map());
     ledger_.note_read(event.value);
     if (!ledger_.has_initial_balances()) return;
     mismatch_ = ledger_.with_funded_transfers().contradiction(event.value);
   }
+}
+
+std::string BalanceComparison::missing_accounts() const {
+  if (listed_ >= accounts_) return "";
+  return fmt::format(
+      "The requests succeed, but the bank lists only {} of {} accounts.\nThat is fine if it leaves "
+      "out empty ones. Otherwise, set `workload.accounts`.",
+      listed_, accounts_);
 }
 
 void CountComparison::on_event(const Event& event) {

@@ -13,14 +13,18 @@ namespace faultrig {
 // Compares a bank's balances with its transfers.
 class BalanceComparison {
  public:
+  explicit BalanceComparison(std::int64_t accounts) : accounts_(accounts) {}
   // Takes each invocation and completion. Only one request may be in flight at a time.
   void on_event(const Event& event);
   // Returns advice if a balance was unusable, and otherwise "".
   const std::string& problem() const { return problem_; }
   // Describes a balance of the last read that does not fit, if any. That read may just be stale.
   const std::string& mismatch() const { return mismatch_; }
+  // Returns advice if the last read had fewer accounts than the workload, and otherwise "".
+  std::string missing_accounts() const;
 
  private:
+  std::int64_t accounts_, listed_ = 0;
   Ledger ledger_;
   Value transfer_;  // the one in flight
   std::string problem_, mismatch_;

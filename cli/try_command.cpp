@@ -30,6 +30,7 @@
 #include "reports/words.hpp"
 #include "runner/live_runner.hpp"
 #include "workloads/forwarding_codec.hpp"
+#include "workloads/parts.hpp"
 
 namespace faultrig {
 
@@ -145,7 +146,10 @@ class Tryout final : public RunObserver {
     if (experiment.plan.workload == "counter") counts_.emplace();
     if (!is_http_ || is_script_) return;
     if (experiment.plan.workload == "lock" && experiment.plan.clients > 1) locks_.emplace();
-    if (experiment.plan.workload == "bank") balances_.emplace();
+    if (experiment.plan.workload == "bank") {
+      balances_.emplace(
+          options_of_workload("bank", experiment.plan.workload_options).integer("accounts"));
+    }
     clients_->on_http = [this](bool is_request, std::string_view bytes) {
       if (wire_.empty() || is_request || wire_.back().is_request) wire_.push_back({is_request, ""});
       wire_.back().text += bytes;
@@ -209,6 +213,8 @@ class Tryout final : public RunObserver {
             visible_line(listed(separate_)));
       } else if (rows_ && !rows_->skipped_row().empty()) {
         fmt::print("{}\n", rows_->skipped_row());
+      } else if (balances_ && !balances_->missing_accounts().empty()) {
+        fmt::print("{}\n", balances_->missing_accounts());
       } else if (balances_ && !balances_->mismatch().empty()) {
         fmt::print(
             "The requests succeed, but the balances do not fit: {}.\nThat is fine if transfers "

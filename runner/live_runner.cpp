@@ -44,6 +44,7 @@
 #include "runner/machine/vm_context.hpp"
 #include "runner/main_phase_cpu.hpp"
 #include "runner/misreadings/misreadings.hpp"
+#include "runner/missing_accounts.hpp"
 #include "runner/node_data.hpp"
 #include "runner/output.hpp"
 #include "runner/program_target.hpp"
@@ -174,6 +175,7 @@ class LiveRunner final : public InProcessRunner {
       doubt_unread_count(run);
       doubt_list_mistakes(run);
     }
+    if (has_user_setup(plan, experiment.manifest)) note_missing_accounts(run);
     warn_of_blind_spots(run);
     RunCosts& costs = *run.record.costs;
     costs.judging = std::chrono::steady_clock::now() - start;

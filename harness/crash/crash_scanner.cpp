@@ -253,6 +253,9 @@ bool suggests_programming_error(std::string_view message) {
       // Python, Ruby and JavaScript
       "TypeError", "KeyError", "IndexError", "AttributeError", "NameError", "UnboundLocalError",
       "ZeroDivisionError", "RecursionError", "NoMethodError", "ReferenceError", "RangeError",
+      // SQL drivers
+      "UndefinedTable", "UndefinedColumn", "UndefinedFunction", "no such table", "no such column",
+      "SQLSyntaxError", "error in your SQL syntax", "syntax error at or near",
       // Erlang
       "badmatch", "badarg", "badarith", "function_clause", "case_clause"};
   return !is_failed_fetch(message) && std::ranges::any_of(signs, [&](std::string_view sign) {

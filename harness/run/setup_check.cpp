@@ -144,6 +144,12 @@ std::string advice_on_error(const std::string& error, const std::string& operati
     return "Set `client.answer` to the part of the response that the workload expects, such as "
            "\"orders.*.number\" for a list whose rows have {element} in that field.";
   }
+  if (says("redirected to") && (says("status 301") || says("status 307") || says("status 308"))) {
+    return fmt::format(
+        "If that is another path, such as one with a final slash, use it in `client.{}`. If it is "
+        "another node, list the status in `client.refusals`.",
+        operation);
+  }
   if (says("redirected to")) {
     return "If this redirect means success, as after a form, list its status in `client.done`. If "
            "the request has no effect, list it in `client.refusals`.";
@@ -341,7 +347,8 @@ std::string SetupCheck::what_is_missing() const {
   }
   if (!awaits_read_back()) return "";
   return "No read returned anything that was written. Check that `client.read` and "
-         "`client.answer` lead to the same data as the update, and that every worker runs.";
+         "`client.answer` lead to the same data as the update, and that every worker runs. If the "
+         "work only takes longer than this, go on with `faultrig run`, which waits for it.";
 }
 
 bool SetupCheck::holds_faults(Time now) const {

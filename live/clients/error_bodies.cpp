@@ -54,6 +54,7 @@ bool reports_deleted_row(const std::string& text) {
   return has_body_field(text, [](const std::string& name, const Value& value) {
     // Go prints a time that is not set as the year 1.
     if (name == "deletedat") return value.is_string() && value.as_string().starts_with('2');
+    if (name == "status" || name == "state") return value == Value("deleted");
     return (name == "deleted" || name == "isdeleted" || name == "tombstone") &&
            (value == Value(true) || value == Value(1));
   });

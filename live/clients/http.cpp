@@ -18,6 +18,7 @@
 #include "live/clients/html_text.hpp"
 #include "live/clients/http_pages.hpp"
 #include "live/clients/http_template.hpp"
+#include "live/clients/listed_rows.hpp"
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/outcomes.hpp"
 #include "live/clients/raw_requests.hpp"
@@ -39,6 +40,7 @@ struct HttpTemplates {
   bool lists_202 = false;  // the manifest says what that status means
   std::shared_ptr<PageJoiner> pages = std::make_shared<PageJoiner>();  // of all clients
   std::shared_ptr<CasResponses> cas = std::make_shared<CasResponses>();
+  std::shared_ptr<OmittedBalances> balances = std::make_shared<OmittedBalances>();
 };
 
 HttpTemplates templates_of(const ClientSettings& settings) {
@@ -178,7 +180,8 @@ class HttpConversation final : public ProtocolSession {
     std::set<std::string> visited;
     const std::uint64_t version = templates_->pages->version();
     while (true) {
-      const HttpResponse answer = co_await fetch_value(node, request);
+      HttpResponse answer = co_await fetch_value(node, request);
+      answer.body = without_failed_attempts(std::move(answer.body), templates_->answers.at("read"));
       const bool follows_empty_page = !pages.empty() && pages.back().empty();
       const bool is_past_end = answer.status == 400 || answer.status == 404 || answer.status == 416;
       if (follows_empty_page && is_past_end) break;
@@ -385,6 +388,7 @@ class HttpConversation final : public ProtocolSession {
     const std::string_view bare = strings::trim(text, " \r\n");
     if (type == "generate" && is_number && (!value.is_integer() || value.to_string() != bare))
       value = std::string(bare);
+    if (settings_.workload == "bank") value = templates_->balances->fill_in(value, path);
     if (std::optional<Value> picked = value_at_json_path(value, path)) {
       return settings_.workload == "bank" ? sorted_by_account(*picked, value, path)
                                           : *std::move(picked);

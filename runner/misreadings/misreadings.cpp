@@ -63,6 +63,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_misdirected_releases,
                              explain_by_own_results,
                              explain_by_silent_transfers,
+                             explain_by_soft_deletes,
                              explain_by_cursor,
                              explain_by_pairs}) {
     const std::string explanation = explain(invalid);

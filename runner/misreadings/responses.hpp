@@ -133,6 +133,10 @@ std::string explain_by_swapped_accounts(const InvalidRun& run);
 // 1, and otherwise "". See row_order.cpp.
 std::string explain_by_row_order(const InvalidRun& run);
 
+// Returns advice if the anomaly disappears when rows with a mark such as `"active": false` count as
+// deleted, and otherwise "".
+std::string explain_by_soft_deletes(const InvalidRun& run);
+
 // Returns an explanation if a script or a function may report the outcome of a cas or an acquire in
 // a way of its own: all its results were read alike, or they mean the opposite.
 std::string explain_by_own_results(const InvalidRun& run);

@@ -1,0 +1,93 @@
+#include "live/clients/listed_rows.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "checkers/history/json.hpp"
+#include "checkers/history/quoted_integer.hpp"
+#include "checkers/strings.hpp"
+#include "live/clients/http_template.hpp"
+
+namespace faultrig::live {
+namespace {
+
+// Takes the rows, and the rest of the path.
+using RowEdit = std::function<void(Value::List& rows, std::string_view field)>;
+
+// Edits the list at the path's first `*`, if there is one.
+Value with_edited_rows(const Value& value, std::string_view path, const RowEdit& edit) {
+  const std::size_t dot = path.find('.');
+  if (dot == path.npos) return value;
+  if (value.is_list() && path.starts_with("*.")) {
+    Value::List rows = value.as_list();
+    edit(rows, path.substr(dot + 1));
+    return {std::move(rows)};
+  }
+  if (!value.is_map()) return value;
+  Value::Map fields = value.as_map();
+  for (auto& [name, field] : fields) {
+    if (name == path.substr(0, dot)) field = with_edited_rows(field, path.substr(dot + 1), edit);
+  }
+  return {std::move(fields)};
+}
+
+bool names_failed_attempt(const std::string& json) {
+  return strings::contains_any(
+      strings::lower_case(json),
+      {R"("failed")", R"("failure")", R"("declined")", R"("rejected")", R"("aborted")"});
+}
+
+bool is_failed_attempt(const Value& row) {
+  return row.is_map() && std::ranges::any_of(row.as_map(), [](const Value::Field& field) {
+           constexpr std::string_view names[] = {"status", "state", "outcome", "result"};
+           return strings::is_among(strings::lower_case(field.first), names) &&
+                  field.second.is_string() && names_failed_attempt(field.second.to_string());
+         });
+}
+
+void drop_failed_attempts(Value::List& rows, std::string_view field) {
+  std::set<std::optional<Value>> listed;
+  for (const Value& row : rows) {
+    if (!is_failed_attempt(row)) listed.insert(value_at_json_path(row, field));
+  }
+  std::erase_if(rows, [&](const Value& row) {
+    return is_failed_attempt(row) && !listed.insert(value_at_json_path(row, field)).second;
+  });
+}
+
+}  // namespace
+
+std::string without_failed_attempts(std::string body, std::string_view path) {
+  if (!names_failed_attempt(body)) return body;
+  try {
+    const Value all = parse_json(body), rest = with_edited_rows(all, path, drop_failed_attempts);
+    return rest == all ? body : rest.to_string();
+  } catch (const JsonError&) {
+    return body;
+  }
+}
+
+Value OmittedBalances::fill_in(const Value& body, std::string_view path) {
+  return with_edited_rows(body, path, [this](Value::List& rows, std::string_view field) {
+    if (!std::ranges::all_of(rows, &Value::is_map) || field.find('.') != field.npos) return;
+    double total = 0;
+    bool is_complete = !rows.empty();
+    for (const Value& row : rows) {
+      const Value balance = unquoted_integer(row.field_or_nil(field));
+      is_complete = is_complete && balance.is_integer();
+      if (balance.is_integer()) total += static_cast<double>(balance.as_integer());
+    }
+    if (is_complete && !total_) total_ = total;
+    if (total_ != total) return;
+    for (Value& row : rows) {
+      if (row.find(field) != nullptr) continue;
+      Value::Map fields = row.as_map();
+      fields.emplace_back(field, 0);
+      row = Value(std::move(fields));
+    }
+  });
+}
+
+}  // namespace faultrig::live

@@ -1,0 +1,27 @@
+// Interprets the rows of a JSON list, for an `answer` such as "items.*.id".
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "checkers/history/value.hpp"
+
+namespace faultrig::live {
+
+// Returns the body without the rows whose status says that they failed, where another row has the
+// same element. Such a row records an attempt, and not a second effect.
+std::string without_failed_attempts(std::string body, std::string_view path);
+
+// Reads the balances of a bank that leaves out a balance of 0, as Go and protobuf may.
+class OmittedBalances {
+ public:
+  // Returns the body with 0 for each missing balance, if that gives the total of the first complete
+  // body. Otherwise it is returned unchanged, since a balance may also be missing after an error.
+  Value fill_in(const Value& body, std::string_view path);
+
+ private:
+  std::optional<double> total_;
+};
+
+}  // namespace faultrig::live

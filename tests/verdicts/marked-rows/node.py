@@ -1,0 +1,46 @@
+"""An API whose rows have marks, or lack fields."""
+import sys
+import threading
+
+from json_http import serve
+
+mode, lock = sys.argv[1], threading.Lock()
+items, payments, balances = {}, [], [2] * 5
+
+
+def pay(element):
+    statuses = [row["status"] for row in payments if row["n"] == element]
+    fails = not statuses and element % 3 == 0
+    if "paid" not in statuses or mode == "buggy":
+        payments.append({"n": element, "status": "failed" if fails else "paid"})
+    return 502 if fails else 200, {}
+
+
+def transfer(source, destination, amount):
+    if source >= 5 or (destination >= 5 and mode != "any-destination"):
+        return 404, "no such account"
+    if balances[source] < amount:
+        return 409, {}
+    balances[source] -= amount
+    if destination < 5:
+        balances[destination] += amount + (mode == "buggy")
+    return 200, {}
+
+
+def route(_method, path, body):
+    with lock:
+        if path == "/payments":
+            return (200, payments[:]) if body is None else pay(body)
+        if path == "/accounts":
+            omits = mode != "any-destination"
+            rows = [{} if omits and not one else {"balance": one} for one in balances]
+            return transfer(*body) if body else (200, rows)
+        if body == "delete":
+            if path in items and not (mode == "buggy" and items[path]["value"] % 2):
+                items[path] = {**items[path], "active": False}
+        elif body is not None:
+            items[path] = {"value": body, "active": True}
+        return 200, items.get(path, {"value": None})
+
+
+serve(route)

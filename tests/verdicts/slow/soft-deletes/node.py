@@ -1,0 +1,1 @@
+../../marked-rows/node.py
