@@ -51,7 +51,12 @@ std::string problem_with(const TryStep& step, const Event& outcome, bool is_http
 
 namespace {
 
+constexpr int value_of_other_key = 23;
+
 std::string advice_on_value(const Value& expected, const Value& read, bool is_http) {
+  if (read == Value(value_of_other_key)) {
+    return "That is the value of another key. Check the name of the parameter that holds {key}.";
+  }
   if (read == Value(expected.to_string())) {
     return "The number came back as a string. Remove any quotes around the placeholder, and have "
            "the system return the JSON value that it was given.";
@@ -103,8 +108,18 @@ struct TriedExchange {
 };
 
 // The first node that serves gets all steps, and each of the others gets the first one.
-std::vector<TryStep> with_other_nodes(const RunPlan& plan) {
+std::vector<TryStep> with_other_nodes(const Experiment& experiment) {
+  const RunPlan& plan = experiment.plan;
   std::vector<TryStep> steps = try_steps(plan);
+  // A server that does not know the name of the key's parameter may treat all keys as one.
+  const Options client =
+      live::merged_client_options(experiment.manifest.client, plan.client_options);
+  if (!steps.empty() && steps.back().operation.key && client.text("protocol", "") == "http" &&
+      client.text("read", "").find("={key}") != std::string::npos &&
+      plan.workload_options.integer("keys", 2, 0, INT64_MAX) > 1) {
+    const TryStep last_read = steps.back();
+    steps.insert(steps.end(), {{{"write", value_of_other_key, Value(1)}}, last_read});
+  }
   for (int worker = 1; !steps.empty() && worker < std::min(plan.nodes, plan.clients); ++worker) {
     steps.push_back({.operation = steps.front().operation, .worker = worker});
   }
@@ -135,7 +150,7 @@ class Tryout final : public RunObserver {
  public:
   explicit Tryout(const Experiment& experiment)
       : manifest_(experiment.manifest),
-        steps_(with_other_nodes(experiment.plan)),
+        steps_(with_other_nodes(experiment)),
         workers_(std::min(experiment.plan.nodes, experiment.plan.clients)),
         is_script_(is_script_name(experiment.plan.workload)),
         is_exactly_once_(experiment.plan.workload == "exactly_once") {

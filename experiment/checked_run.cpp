@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 
@@ -136,6 +137,36 @@ void note_declined_final_reads(JudgedRun& run) {
   }
 }
 
+// A run that is unknown for lack of useful reads quotes the error that those mostly got instead.
+void quote_usual_error(JudgedRun& run) {
+  constexpr std::size_t min_errors = 10;
+  if (run.record.simulation || !run.record.plan.has_own_manifest()) return;
+  for (Verdict& verdict : run.judgement.verdicts) {
+    const bool is_final = verdict.why.cause == UnknownCause::no_recovery;
+    if (verdict.validity != Validity::unknown || verdict.reasons.size() != 1 ||
+        (!is_final && verdict.why.cause != UnknownCause::nothing_shown)) {
+      continue;
+    }
+    std::map<std::pair<std::string, std::string>, std::size_t> counts;
+    std::size_t all = 0;
+    for (const Operation& one : run.history.operations()) {
+      if (is_final ? one.invoke_time < run.record.healed : one.f != "read" && one.f != "dequeue")
+        continue;
+      ++all;
+      if (one.error && !transport_failure_of(*one.error)) ++counts[{one.f, *one.error}];
+    }
+    for (const auto& [kind, count] : counts) {
+      if (count < min_errors || 2 * count <= all) continue;
+      verdict.reasons.front() += fmt::format("; {} `{}` requests ended with `{}`", count,
+                                             kind.first, printable(error_for_users(kind.second)));
+      if (kind.first == "acquire" && is_lock_refusal(kind.second)) {
+        verdict.reasons.front() +=
+            ", although their locks were new; check the field that holds {key}";
+      }
+    }
+  }
+}
+
 // What the plan asks beside the promise of its workload.
 void check_goals(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
@@ -204,6 +235,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   run.service = check_evidence(run.history, *workload.codec, run.record, run.judgement);
   downgrade_losses_before_final_reads(run.record, run.history, run.judgement);
   suspect_undrained_queue(run);
+  quote_usual_error(run);
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
   doubt_misread_redirects(run.record, run.judgement);

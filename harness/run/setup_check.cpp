@@ -164,6 +164,10 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   if (http_status_in(error) == 202) {
     return "If this status means that the request has taken effect, add it to `client.done`.";
   }
+  if (http_status_in(error) >= 500 && (says("connection refused") || says("ECONNREFUSED"))) {
+    return "The server cannot reach something that it depends on. Check the address that it was "
+           "given.";
+  }
   if (is_http && says("status ")) {
     return fmt::format("Check the method, the path, the headers and the body of `client.{}`.",
                        operation);

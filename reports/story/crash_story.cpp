@@ -133,8 +133,11 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
 std::vector<std::string> crash_warnings(const RunRecord& record) {
   std::vector<std::string> warnings;
   std::vector<Crash> tracebacks = record.tracebacks.distinct;
-  std::ranges::stable_sort(tracebacks, {}, [](const Crash& traceback) {
-    return std::pair(!suggests_programming_error(traceback.message), traceback.count);
+  // Rare errors come first, except that a system which never recovers keeps logging why.
+  const bool is_down = record.recovery && record.recovery->unserved_since;
+  std::ranges::stable_sort(tracebacks, {}, [&](const Crash& traceback) {
+    return std::pair(!suggests_programming_error(traceback.message),
+                     is_down ? -traceback.count : traceback.count);
   });
   for (const Crash& traceback : tracebacks) {
     warnings.push_back(

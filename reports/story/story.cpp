@@ -266,6 +266,10 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
         "No fault was injected, so check the requests with faultrig try.");
     if (strings::contains(advice_on_failures(report.operations), "--faults")) return;
   }
+  if (verdict.why.cause == UnknownCause::nothing_shown && chapter.suggestions.empty() &&
+      !report.record->simulation && report.record->plan.has_own_manifest()) {
+    chapter.suggestions.emplace_back("First check the requests with faultrig try.");
+  }
   // More requests would not change what these runs have shown.
   const bool has_symptom =
       verdict.why == WhyUnknown{UnknownCause::no_success, "final read"} ||

@@ -334,6 +334,13 @@ std::string explain_by_unusual_empty_reads(const InvalidRun& run) {
     }
   }
   if (recheck_with(Outcome::info, unusual, run) != Validity::valid) return "";
+  const auto is_empty = [&](const SuccessResponse& read) {
+    return is_empty_result(run.operation_of(read).output);
+  };
+  if (std::ranges::all_of(run.responses().at("read"), is_empty)) {
+    return describe_group(unusual, run) +
+           ", but no read has shown a value; check how the update sends it, with faultrig try";
+  }
   return describe_group(unusual, run) +
          ", but reads before the first update got another response; if these are errors, have the "
          "server send status 503";

@@ -137,6 +137,14 @@ std::string explain_by_row_order(const InvalidRun& run);
 // deleted, and otherwise "".
 std::string explain_by_soft_deletes(const InvalidRun& run);
 
+// Returns advice if {key} is sent under a name and all keys share one value, and otherwise "". See
+// wrong_keys.cpp.
+std::string explain_by_ignored_key(const InvalidRun& run);
+// Returns advice if {key} is sent under a name and unused locks are refused, and otherwise "".
+std::string explain_by_shared_lock(const InvalidRun& run);
+// Returns advice if the path of a write has {key} and {value} swapped, and otherwise "".
+std::string explain_by_value_as_key(const InvalidRun& run);
+
 // Returns an explanation if a script or a function may report the outcome of a cas or an acquire in
 // a way of its own: all its results were read alike, or they mean the opposite.
 std::string explain_by_own_results(const InvalidRun& run);
