@@ -260,7 +260,7 @@ std::string MissingWorkControls::cause_of_refusals(const Trial& trial, const Run
   return fmt::format(
       "the system also stopped accepting updates in a control run without faults, with `{}`; if it "
       "has reached a limit, raise that, or lower --rate or --duration",
-      shown(cached->second));
+      shown(error_for_users(cached->second)));
 }
 
 std::optional<Trial> MissingWorkControls::repeat_if_unpaged(const Trial& trial,

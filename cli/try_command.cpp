@@ -328,6 +328,11 @@ class Tryout final : public RunObserver {
       return;
     }
     std::string problem = problem_with(steps_[step_], event, is_http_);
+    if (may_be_empty && has_value_ && step_ > 0 && event.f == "read") {
+      problem =
+          "An earlier read had the value, but this one lacks its field. Check the updates in "
+          "between.";
+    }
     if (event.f == "read" && event.type == EventType::ok) has_value_ = !has_empty_result(event);
     if (problem.empty() && event.f == "generate" &&
         std::exchange(last_id_, event.value) == event.value) {

@@ -6,7 +6,9 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 
+#include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
@@ -96,6 +98,53 @@ void doubt_timestamped_ids(JudgedRun& run) {
   }
 }
 
+// An unreadable response counts as a failed read. But if a written key keeps giving those until its
+// next update, while the node serves other keys, then its value seems to be gone or damaged.
+void doubt_unreadable_values(JudgedRun& run) {
+  constexpr int min_repeats = 5, repeats_per_recovery = 4;
+  struct Key {
+    std::int64_t written_at = Operation::never;
+    const Operation* unreadable = nullptr;  // its last read, unless an update followed
+  };
+  std::map<Value, Key> keys;
+  std::map<std::string, std::int64_t> last_served;  // by node
+  int repeats = 0, recoveries = 0;
+  const Operation* example = nullptr;
+  for (const Operation& one : run.history.operations()) {
+    Key& key = keys[one.key.value_or(Value())];
+    const std::string error = strings::lower_case(one.error.value_or(""));
+    if (one.f != "read") {
+      if (one.outcome == Outcome::ok) key.written_at = std::min(key.written_at, one.completed_at);
+      if (one.outcome != Outcome::fail) key.unreadable = nullptr;
+    } else if (one.outcome == Outcome::ok) {
+      last_served[one.node] = one.invoked_at;
+      if (std::exchange(key.unreadable, nullptr) != nullptr) ++recoveries;
+    } else if (key.written_at < one.invoked_at && is_unreadable_response(error) &&
+               !mentions_role(error) &&
+               !strings::contains_any(error,
+                                      {"error", "fail", "unavailable", "timeout", "retry"})) {
+      if (key.unreadable != nullptr && last_served[one.node] > key.unreadable->invoked_at) {
+        ++repeats;
+        example = &one;
+      }
+      key.unreadable = &one;
+    }
+  }
+  const auto verdict =
+      std::ranges::find(run.judgement.verdicts, checks::activity, &Verdict::checker);
+  if (example == nullptr || repeats < std::max(min_repeats, repeats_per_recovery * recoveries) ||
+      verdict == run.judgement.verdicts.end()) {
+    return;
+  }
+  add_doubt(
+      *verdict, {UnknownCause::undecided, possible_anomaly},
+      fmt::format("values seem to be lost or damaged: key {} had been written, but kept giving "
+                  "responses without a readable value ({}); check the updates with faultrig try",
+                  printable(example->key.value_or(Value()).to_string()),
+                  printable(example->error.value_or(""))));
+  run.judgement.validity = Validity::unknown;
+}
+
 void note_watch_of_queue(JudgedRun& run) {
   const auto verdict = std::ranges::find(run.judgement.verdicts, "total-queue", &Verdict::checker);
   const auto operations = run.history.operations();
@@ -139,6 +188,7 @@ void warn_of_blind_spots(JudgedRun& run) {
   if (run.judgement.validity != Validity::valid || !plan.has_own_manifest()) return;
   warn_of_idle_nodes(run);
   note_watch_of_queue(run);
+  if (plan.workload == "register") return doubt_unreadable_values(run);
   if (plan.workload == "unique_ids") return doubt_timestamped_ids(run);
   std::string warning = plan.workload == "bank"      ? blind_spot_of_bank(run)
                         : plan.workload == "counter" ? blind_spot_of_counter(run)

@@ -50,6 +50,19 @@ bool is_redis_error(const Value& body) {
 
 }  // namespace
 
+bool has_only_key(const std::string& text) {
+  const auto is_key = [](const std::string& name, const Value&) {
+    return name == "key" || name == "k" || name == "id";
+  };
+  const auto is_other = [&](const std::string& name, const Value& value) {
+    const bool is_envelope = value.is_map()
+                                 ? name == "data" || name == "result"
+                                 : value == Value(true) && (name == "ok" || name == "success");
+    return !is_key(name, value) && name != "node" && !is_envelope;
+  };
+  return has_body_field(text, is_key) && !has_body_field(text, is_other);
+}
+
 bool reports_deleted_row(const std::string& text) {
   return has_body_field(text, [](const std::string& name, const Value& value) {
     // Go prints a time that is not set as the year 1.

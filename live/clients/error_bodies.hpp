@@ -20,6 +20,8 @@ bool reports_failed_lookup(const std::string& text);
 bool reports_startup(const std::string& text);
 // Matches a flag such as {"found": false}, next to which the value is only a placeholder.
 bool reports_no_value(const std::string& text);
+// Matches an object that only repeats the key, as when JavaScript leaves out an undefined value.
+bool has_only_key(const std::string& text);
 // Matches a soft-deleted row, which has {"deleted": true} or a time in "deleted_at".
 bool reports_deleted_row(const std::string& text);
 // Matches a code such as "insufficient_funds", unless it is the name of a field.

@@ -393,6 +393,7 @@ class HttpConversation final : public ProtocolSession {
       return settings_.workload == "bank" ? sorted_by_account(*picked, value, path)
                                           : *std::move(picked);
     }
+    if (type == "read" && may_find_nothing(type) && has_only_key(text)) return {};
     if (type == "dequeue" && value == Value(false)) return {};  // as PHP fetches no row
     if (may_find_nothing(type) && path_meets_empty_value(value, path) && !reports_failure(text))
       return {};

@@ -14,7 +14,7 @@ namespace faultrig {
 // there were none.
 std::string describe_total_failure(std::span<const Operation> operations);
 
-// Returns "506 of 575 requests ended with the same error: ..." if more than half of at least 20
+// Returns "506 of 575 requests ended with an error like: ..." if more than half of at least 20
 // did but some succeeded, and otherwise an empty string. Failed preconditions and missing or
 // existing keys are normal results and do not count.
 std::string dominant_failure(std::span<const Operation> operations);
