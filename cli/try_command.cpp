@@ -73,6 +73,10 @@ std::string advice_on_value(const Value& expected, const Value& read, bool is_ht
         "request too.",
         is_http ? "status 404" : "error 20");
   }
+  if (is_http && read.is_integer() && expected == Value(17)) {  // the first value written
+    return "Nobody wrote that value. Check that `client.answer` names the right field, and that "
+           "the value is sent in the form that the system expects.";
+  }
   return "Check that both requests address the same data, and that the value is sent in the form "
          "that the system expects. If the system applies writes asynchronously, this is a real "
          "stale read.";

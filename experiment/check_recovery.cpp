@@ -317,7 +317,8 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
   if (is_only_unserved) blame_setup(verdict, recovery.setup_doubt);
   if (is_only_unserved && may_be_empty && recovery.without_updates.empty()) {
     blame_setup(verdict,
-                "the queue may simply be empty; a dequeue must then return null, within --timeout");
+                "the queue may simply be empty; a dequeue must then return null, within --timeout, "
+                "or a status in `client.refusals`");
   }
   const auto is_unserved_update = [](const Operation& operation) {
     return operation.f != "read" && operation.outcome != Outcome::ok &&

@@ -267,6 +267,9 @@ void CrashScanner::scan_line(std::string_view line, Time now) {
   std::string storage;
   line = plain_log_line(line.substr(0, max_line_length), storage);
   line = without_group_margin(line);
+  // Twisted indents a whole traceback by a tab, and marks the frame that caught the exception.
+  if (expect_ == Expect::python_frames && line.starts_with('\t')) line.remove_prefix(1);
+  if (line == "--- <exception caught here> ---") return;
   if (stripped(line).empty()) {
     if (expect_ == Expect::go_frames) expect_ = Expect::nothing;  // the other goroutines follow
     return;

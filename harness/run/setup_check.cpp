@@ -120,7 +120,7 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   if (says("in place of nulls")) {
     return "Check the field that holds {element} in `client.add`, and the one that is read.";
   }
-  if (says("with a token")) {
+  if (says("with a token") || (operation == "acquire" && says("expected field"))) {
     return "Set `client.acquire_answer` to a whole number that increases, and stays below 2^63.";
   }
   if (says("lacks RETURNING")) return "Have the statement return the value.";
@@ -300,7 +300,11 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
   }
   if (rejections.count++ == 0) rejections.first = event.time;
   rejections.nodes.insert(request.node);
-  rejections.last = event;
+  // A grant that could not be read leaves the lock taken, so the refusals only follow from it.
+  const bool follows_grant = event.f == "acquire" && is_lock_refusal(event.error.value_or("")) &&
+                             is_unreadable_response(rejections.last.error.value_or(""));
+  if (!follows_grant) rejections.last = event;
+  rejections.last.time = event.time;
   if (!is_always_rejected(kind)) return;
   const bool is_unimplemented = http_status_in(event.error.value_or("")) == 501;
   const bool has_timed_out =

@@ -52,6 +52,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_ignored_field,
                              explain_by_batches,
                              explain_by_time_window,
+                             explain_by_pending_work,
                              explain_by_unordered_rows,
                              explain_by_refusals,
                              explain_by_error_codes,

@@ -145,6 +145,9 @@ std::string explain_by_shared_lock(const InvalidRun& run);
 // Returns advice if the path of a write has {key} and {value} swapped, and otherwise "".
 std::string explain_by_value_as_key(const InvalidRun& run);
 
+// Returns advice if rows keep leaving an application's list until it is empty, and otherwise "".
+std::string explain_by_pending_work(const InvalidRun& run);
+
 // Returns an explanation if a script or a function may report the outcome of a cas or an acquire in
 // a way of its own: all its results were read alike, or they mean the opposite.
 std::string explain_by_own_results(const InvalidRun& run);

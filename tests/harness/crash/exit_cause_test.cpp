@@ -219,6 +219,9 @@ TEST(ExitCause, each_runtime_gives_its_message_and_the_top_of_its_stack) {
        "    |   File \"kv.py\", line 3, in send\n    | ValueError: 6\n"
        "    +------------------------------------\n",
        "exit 1", "KeyError: 5", "File \"kv.py\", line 2, in apply"},
+      {"\tTraceback (most recent call last):\n\t--- <exception caught here> ---\n"
+       "\t  File \"kv.py\", line 2, in apply\n\t    log[5]\n\tKeyError: 5\n",
+       "exit 1", "KeyError: 5", "File \"kv.py\", line 2, in apply"},
       {"Kernel pid terminated (application_controller) ({application_terminated,kv,shutdown})\n\n"
        "Crash dump is being written to: erl_crash.dump...done\n",
        "exit 1",

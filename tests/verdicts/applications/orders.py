@@ -60,6 +60,9 @@ def route(method, path):
         return page(int(path.partition("from=")[2] or 0))
     pages = {"newest-17": orders[-17:], "oldest-17": orders[:17], "oldest-20": orders[:20]}
     shown = pages.get(mode, orders * (2 if mode == "joined" else 1))
+    if mode == "pending":  # each order is finished by the next read
+        with lock:
+            shown, orders[:] = orders[:], []
     numbers = [int(order) if order.isdigit() else order for order in shown]
     return 200, {"orders": [{"id": order, "row": row} for row, order in enumerate(numbers, 1)]}
 

@@ -1,0 +1,48 @@
+// The reading under which a list holds the jobs that wait, and not their effects.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "runner/misreadings/responses.hpp"
+
+namespace faultrig {
+
+std::string explain_by_pending_work(const InvalidRun& run) {
+  constexpr int min_departures = 3;
+  const RunRecord& record = run.record();
+  if ((record.plan.workload != "exactly_once" && record.plan.workload != "delivery") ||
+      !run.responses().contains("read") ||
+      run.operation_of(run.responses().at("read").back()).output != Value::list({})) {
+    return "";
+  }
+  int departures = 0;
+  std::set<Value> seen;
+  std::map<std::string, const Operation*> last_reads;  // by node
+  for (const SuccessResponse& response : run.responses().at("read")) {
+    const Operation& read = run.operation_of(response);
+    if (!read.output.is_list()) return "";
+    seen.insert(read.output.as_list().begin(), read.output.as_list().end());
+    const Operation* const before = std::exchange(last_reads[read.node], &read);
+    if (before == nullptr || before->completed_at > read.invoked_at) continue;
+    const auto may_lose_data = [&](const FaultRecord& fault) {
+      return !fault.kind.starts_with("link-") && fault.family != "pause" &&
+             fault.started <= read.complete_time &&
+             fault.ended.value_or(Time::max()) >= before->invoke_time;
+    };
+    const std::set<Value> rows(read.output.as_list().begin(), read.output.as_list().end());
+    const auto is_gone = [&](const Value& row) { return !rows.contains(row); };
+    if (std::ranges::any_of(before->output.as_list(), is_gone) &&
+        std::ranges::none_of(record.faults, may_lose_data)) {
+      ++departures;
+    }
+  }
+  // Reads rarely catch a job if the workers are fast.
+  const bool are_most_unseen =
+      run.responses().contains("add") && 10 * seen.size() < run.responses().at("add").size();
+  if (departures < (are_most_unseen ? 1 : min_departures)) return "";
+  return "rows left the list without a crash, and it ended empty, so either it holds the "
+         "jobs that wait, or its rows expire; have `client.read` return all finished work";
+}
+
+}  // namespace faultrig
