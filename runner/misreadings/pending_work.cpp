@@ -12,10 +12,13 @@ std::string explain_by_pending_work(const InvalidRun& run) {
   constexpr int min_departures = 3;
   const RunRecord& record = run.record();
   if ((record.plan.workload != "exactly_once" && record.plan.workload != "delivery") ||
-      !run.responses().contains("read") ||
-      run.operation_of(run.responses().at("read").back()).output != Value::list({})) {
+      !run.responses().contains("read") || !run.responses().contains("add")) {
     return "";
   }
+  // The last read need not be empty, since a duplicate ends the run at once.
+  const std::size_t few = run.responses().at("add").size() / 10;
+  const Value& last = run.operation_of(run.responses().at("read").back()).output;
+  if (!last.is_list() || last.as_list().size() > few) return "";
   int departures = 0;
   std::set<Value> seen;
   std::map<std::string, const Operation*> last_reads;  // by node
@@ -38,10 +41,8 @@ std::string explain_by_pending_work(const InvalidRun& run) {
     }
   }
   // Reads rarely catch a job if the workers are fast.
-  const bool are_most_unseen =
-      run.responses().contains("add") && 10 * seen.size() < run.responses().at("add").size();
-  if (departures < (are_most_unseen ? 1 : min_departures)) return "";
-  return "rows left the list without a crash, and it ended empty, so either it holds the "
+  if (departures < (seen.size() < few ? 1 : min_departures)) return "";
+  return "rows left the list without a crash, and few or none remain, so either it holds the "
          "jobs that wait, or its rows expire; have `client.read` return all finished work";
 }
 

@@ -145,7 +145,7 @@ std::string explain_by_shared_lock(const InvalidRun& run);
 // Returns advice if the path of a write has {key} and {value} swapped, and otherwise "".
 std::string explain_by_value_as_key(const InvalidRun& run);
 
-// Returns advice if rows keep leaving an application's list until it is empty, and otherwise "".
+// Returns advice if rows leave an application's list so that few remain, and otherwise "".
 std::string explain_by_pending_work(const InvalidRun& run);
 
 // Returns an explanation if a script or a function may report the outcome of a cas or an acquire in
