@@ -4,13 +4,15 @@ import sys
 
 from json_http import serve
 
-mode, items, reads = sys.argv[1], {}, itertools.count()
+mode, items, reads, writes = sys.argv[1], {}, itertools.count(), itertools.count()
 
 
 def route(method, key, value):
     if method == "PUT":
         wrong = {"forgets": {}, "damages": {"revision": 1}}
-        items[key] = wrong[mode] if mode in wrong and value % 3 == 0 else {"value": value}
+        # Later writes repair every key, so the final reads show nothing.
+        is_wrong = mode in wrong and next(writes) < 100 and value % 2 == 0
+        items[key] = wrong[mode] if is_wrong else {"value": value}
     elif mode == "busy" and next(reads) % 7 == 6:
         return 200, {"busy": True}
     return 200, {"key": key, **items.get(key, {})}
