@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "campaign/trial_history.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -187,8 +188,16 @@ void LiveSearch::learn_from_sync_test(const Trial& trial) {
   };
   if (took_effect("kill-one") && record.main_ended && record.connected && record.recovered) {
     // A database may listen long before it serves. In a cluster, that wait includes an election.
-    const bool serves_alone = record.nodes.size() == 1;
-    restart_time_ = (serves_alone ? *record.recovered : *record.connected) - *record.main_ended;
+    Time restarted = record.nodes.size() == 1 ? *record.recovered : *record.connected;
+    // The final reads may begin long after the first update has succeeded.
+    analyze_history(trial, [&](const History& history) {
+      for (const Operation& operation : history.operations()) {
+        if (operation.outcome == Outcome::ok && operation.invoke_time >= *record.connected) {
+          restarted = std::min(restarted, operation.complete_time.value_or(restarted));
+        }
+      }
+    });
+    restart_time_ = restarted - *record.main_ended;
   }
   if (result.exit_code == ExitCode::environment) {
     for (const Capability need : {Capability::power, Capability::disk}) {

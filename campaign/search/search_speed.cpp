@@ -57,8 +57,8 @@ SearchSpeed::SearchSpeed(const Trial& normal, std::optional<int> given, bool wan
                         describe_speed(speed_), cores * 100);
     if (speed_ > 1 && restart * speed_ > max_restart_time) {
       speed_ = std::max(1, static_cast<int>(max_restart_time / restart));
-      note_ = fmt::format("{}, since a restart and the checks after it took {:.1f} s",
-                          describe_speed(speed_), std::chrono::duration<double>(restart).count());
+      note_ = fmt::format("{}, since a node takes {:.1f} s to restart", describe_speed(speed_),
+                          std::chrono::duration<double>(restart).count());
     }
   }
   allows_stalls_ = wants_stalls;
