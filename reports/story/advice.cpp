@@ -179,8 +179,10 @@ std::string likely_cause_of_causal_anomaly() {
 
 std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& record, Time from,
                                 Time until) {
+  const bool is_about_lock = pitfall == likely_cause_of(Shape::held_by_two);
   const auto had = [&](std::string_view family) {
     return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+      if (is_about_lock && fault.ended && *fault.ended < from) return false;  // before the grant
       return fault.took_effect && fault.family == family && fault.started <= until;
     });
   };
@@ -188,7 +190,7 @@ std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& rec
     return "A restart brings back elements whose removal was not stored yet. A resent enqueue "
            "has the same effect, and so has a lease that the dequeue does not acknowledge.";
   }
-  if (record.nodes.size() == 1 && pitfall == likely_cause_of(Shape::held_by_two)) {
+  if (record.nodes.size() == 1 && is_about_lock) {
     if (had("power")) return "A power failure loses locks that were granted before an fsync.";
     if (had("kill")) {
       return "A restart loses locks that are kept only in memory. If a lock has a lease, that may "

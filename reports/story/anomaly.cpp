@@ -127,6 +127,7 @@ class LockAnomalyFinder {
       owner.depth = evidence_.model == "reentrant-lock" ? owner.depth + 1 : 1;
     } else if (call == LockCall::release) {
       if (owner.depth == 0 && !has_owners_) releases_for_others_.add(operation);
+      if (has_owners_ && operation.outcome == Outcome::ok) releases_.push_back(&operation);
       if (owner.depth <= 1) owner.releases.add(operation);
       if (owner.depth > 0) --owner.depth;
     }
@@ -140,6 +141,16 @@ class LockAnomalyFinder {
       sentences.emplace_back(fmt::format(
           "So client {} still held the lock when client {} acquired it, with token {}.",
           value_words(owner_of(first)), value_words(owner_of(second)), value_words(second.output)));
+    }
+    const auto release = std::ranges::find_if(releases_, [&](const Operation* one) {
+      return owner_of(*one) != owner_of(first) && one->completed_at > first.invoked_at &&
+             one->invoked_at < second.completed_at;
+    });
+    if (release != releases_.end()) {
+      sentences.emplace_back(fmt::format(
+          "A release by client {} was acknowledged meanwhile, but it must not free another "
+          "client's lock.",
+          value_words(owner_of(**release))));
     }
     const bool are_named = !first.input.is_nil() && !second.input.is_nil();
     if (evidence_.model == "mutex" && are_named && first.input != second.input) {
@@ -158,6 +169,7 @@ class LockAnomalyFinder {
   const NotLinearizable& evidence_;
   bool has_owners_;
   std::vector<const Operation*> acquires_;  // acknowledged, by completion
+  std::vector<const Operation*> releases_;  // acknowledged; only of a lock with owners
   std::map<Value, Owner> owners_;
   ReleaseIndex releases_for_others_;
 };

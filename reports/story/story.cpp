@@ -363,6 +363,7 @@ Chapter build_chapter(const Report& report, const Verdict& verdict) {
           operation.f == "write" || operation.f == "add" || operation.f == "enqueue";
       if (is_write && operation.outcome == Outcome::ok)
         from = std::max(from, operation.invoke_time);
+      if (operation.f == "acquire" && from == Time{}) from = operation.invoke_time;
     }
     if (report.record->nodes.size() == 1) until = std::min(until, first_missed(report, chapter));
     chapter.likely_cause = likely_cause_in_run(chapter.likely_cause, *report.record, from, until);
