@@ -67,6 +67,10 @@ std::string advice_on_value(const Value& expected, const Value& read, bool is_ht
     return "Set `client.answer` to the field that holds the value, such as \"value\", or \"*.id\" "
            "for a list.";
   }
+  if (read == Value(17) && expected == Value(18)) {
+    return "That is the previous value. Check that the request replaces the value of a key that "
+           "exists. If the system applies updates asynchronously, this is a real stale read.";
+  }
   if (expected.is_nil()) {
     return fmt::format(
         "Where there is no value, the response must be null or {}. After a delete, check that "
@@ -88,6 +92,7 @@ constexpr std::chrono::milliseconds try_time_per_node{500};  // until a request 
 constexpr std::size_t try_requests = 12;                     // of a workload without steps
 constexpr int try_refusals = 5;  // a client may need several to find the primary
 constexpr int try_write_errors = 20;
+constexpr std::chrono::seconds try_worker_timeout{75};  // a worker may run once a minute
 
 bool has_empty_result(const Event& read) {
   return read.value.is_nil() || read.value == Value::list({});
@@ -156,6 +161,7 @@ class Tryout final : public RunObserver {
       : manifest_(experiment.manifest),
         steps_(with_other_nodes(experiment)),
         workers_(std::min(experiment.plan.nodes, experiment.plan.clients)),
+        usual_duration_(experiment.plan.duration),
         is_script_(is_script_name(experiment.plan.workload)),
         is_exactly_once_(experiment.plan.workload == "exactly_once") {
     const Options client =
@@ -176,6 +182,10 @@ class Tryout final : public RunObserver {
   }
 
   const std::shared_ptr<live::ClientRun>& clients() const { return clients_; }
+  std::chrono::milliseconds max_duration() const {
+    if (!rows_ || manifest_.services.empty()) return usual_duration_;
+    return std::max<std::chrono::milliseconds>(usual_duration_, try_worker_timeout);
+  }
   void note_request(ProcessId process, const Value& body) {
     decoded_[process] = {{true, body.to_string()}};
   }
@@ -191,7 +201,9 @@ class Tryout final : public RunObserver {
     setup_ = parts.setup;
     return {.on_event = true, .has_seen_enough = true};
   }
-  Stop has_seen_enough() override { return is_done_ ? Stop("it was a try") : Stop(); }
+  Stop has_seen_enough() override {
+    return is_done_ || has_timed_out_ ? Stop("it was a try") : Stop();
+  }
 
   void note_in(RunRecord& record) override {
     if (setup_ == nullptr || !problem_.empty()) return;
@@ -277,8 +289,25 @@ class Tryout final : public RunObserver {
     void see(const GeneratorEvent&) const {}
   };
 
+  // Only a worker that has not shown any work yet gets more than the usual duration.
+  void check_timeout(Time now) {
+    if (is_done_ || awaits_worker_ || has_timed_out_ || now < *began_ + usual_duration_ ||
+        max_duration() == usual_duration_) {
+      return;
+    }
+    awaits_worker_ = setup_ != nullptr && setup_->only_awaits_worker();
+    has_timed_out_ = !awaits_worker_;
+    if (has_timed_out_) return;
+    fmt::print(
+        "No read has shown any work yet. Check `client.read` and the worker's log.\n"
+        "Waiting for up to {} s in all, in case the worker runs on a schedule.\n\n",
+        try_worker_timeout.count());
+    std::fflush(stdout);
+  }
+
   void on_event(const Event& event) override {
     if (!began_) began_ = moved_ = event.time;
+    check_timeout(event.time);
     if (counts_ && !is_done_) counts_->on_event(event);
     if (balances_ && !is_done_) {
       balances_->on_event(event);
@@ -419,6 +448,8 @@ class Tryout final : public RunObserver {
   const TargetManifest& manifest_;
   const std::vector<TryStep> steps_;
   const int workers_;  // each has a node of its own
+  const std::chrono::milliseconds usual_duration_;
+  bool awaits_worker_ = false, has_timed_out_ = false;  // one is set after the usual duration
   const bool is_script_;
   bool is_exactly_once_;
   std::optional<RowComparison> rows_;
@@ -515,6 +546,8 @@ std::vector<TryStep> try_steps(const RunPlan& plan) {
     steps.insert(steps.end(), {{{"cas", Value::list({17, 18}), key}},
                                {{"cas", Value::list({17, 19}), key}, std::nullopt, true},
                                read(18)});
+  } else {
+    steps.insert(steps.end(), {{{"write", 18, key}}, read(18)});
   }
   return steps;
 }
@@ -557,6 +590,7 @@ ExitCode try_command(RunFlags flags) {
   constexpr std::string_view no_faults = " --faults none";
   next_command.erase(std::min(next_command.find(no_faults), next_command.size()), no_faults.size());
   Tryout tryout(experiment);
+  experiment.plan.duration = tryout.max_duration();
   experiment.workload = [&tryout, make = experiment.workload] {
     Workload workload = make();
     workload.codec = std::make_unique<TappedCodec>(std::move(workload.codec), tryout);

@@ -383,6 +383,11 @@ bool SetupCheck::has_running_worker() const {
          std::ranges::any_of(listening_workers_, is_running);
 }
 
+bool SetupCheck::only_awaits_worker() const {
+  return awaits_read_back() && has_running_worker() &&
+         std::ranges::all_of(kinds_, [](const auto& kind) { return kind.second.has_succeeded; });
+}
+
 void SetupCheck::conclude(RunRecord& record) {
   if (!has_connected_ && refusals_.count >= min_rejections) reject_request(refusals_);
   for (const auto& [name, kind] : kinds_) {

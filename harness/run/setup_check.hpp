@@ -64,6 +64,8 @@ class SetupCheck {
   bool holds_faults(Time now) const;
   // Whether a service runs that may do or repeat work at any time.
   bool has_running_worker() const;
+  // Whether every kind of request has succeeded and a worker runs, but no read has shown its work.
+  bool only_awaits_worker() const;
   // Set once the setup is known to be wrong.
   const std::optional<EnvironmentError>& error() const { return error_; }
 

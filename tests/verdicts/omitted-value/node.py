@@ -8,7 +8,9 @@ mode, items, reads, writes = sys.argv[1], {}, itertools.count(), itertools.count
 
 
 def route(method, key, value):
-    if method == "PUT":
+    if method == "PUT" and mode == "inserts":
+        items.setdefault(key, {"value": value})
+    elif method == "PUT":
         wrong = {"forgets": {}, "damages": {"revision": 1}}
         # Later writes repair every key, so the final reads show nothing.
         is_wrong = mode in wrong and next(writes) < 100 and value % 2 == 0
