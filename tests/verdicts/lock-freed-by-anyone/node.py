@@ -1,13 +1,19 @@
 """A lock that does not check who releases it."""
 import itertools
-import time
+import pathlib
+import sys
 
 from json_http import serve
 
-holders, tokens = {}, itertools.count(time.time_ns())
+holders, tokens = {}, itertools.count(1)
+marker = pathlib.Path(sys.argv[1], "started")
+was_restarted = marker.exists()
+marker.touch()
 
 
 def route(method, path, request):
+    if not was_restarted:  # so the restart loses no lock
+        return 409, None
     key, owner = request
     if path == "/release":
         holders.pop(key, None)
