@@ -14,32 +14,49 @@
 #include "experiment/suspicion.hpp"
 #include "harness/run/service.hpp"
 #include "reports/words.hpp"
+#include "runner/balance_jumps.hpp"
 
 namespace faultrig {
 namespace {
 
-std::string blind_spot_of_bank(const JudgedRun& run) {
+void doubt_activity(JudgedRun& run, const std::string& reason) {
+  const auto verdict =
+      std::ranges::find(run.judgement.verdicts, checks::activity, &Verdict::checker);
+  if (verdict == run.judgement.verdicts.end()) return;
+  add_doubt(*verdict, {UnknownCause::undecided, possible_anomaly}, reason);
+  run.judgement.validity = Validity::unknown;
+}
+
+std::string blind_spot_of_bank(JudgedRun& run) {
   if (!run.record.plan.workload_options.boolean("check_transfers", false)) return "";
   const auto operations = run.history.operations();
+  const auto doubt_jumps = [&run] {
+    const std::string jump = describe_jump_at_restart(run);
+    if (!jump.empty()) doubt_activity(run, jump);
+  };
   const auto& verdicts = run.judgement.verdicts;
   if (std::ranges::count(verdicts, TransfersChecker::verdict_name, &Verdict::checker) > 0) {
     const auto unknown = std::ranges::count_if(operations, [](const Operation& one) {
       return one.f == "transfer" && one.outcome == Outcome::info;
     });
+    // With several nodes, a replica or a worker may be catching up.
+    if (unknown > 0 && run.record.nodes.size() == 1) doubt_jumps();
     return unknown == 0 ? ""
                         : fmt::format(
                               "transfers with an unknown outcome ({}) may hide lost or "
                               "repeated ones; consistency = [\"strict-serializable\"] checks each",
                               unknown);
   }
+  doubt_jumps();
   const bool has_declined = std::ranges::any_of(operations, [](const Operation& one) {
     return is_declined_transfer(one.outcome, one.error);
   });
-  return has_declined ? "lost transfers were not checked: that needs a read before the first "
-                        "transfer, and one at the end"
-                      : "lost transfers were not checked: the bank declined none, so it may "
-                        "acknowledge those that lack funds; have it decline them with status 409, "
-                        "or start it with more money";
+  return has_declined
+             ? "lost transfers were not checked: that needs a read before the first "
+               "transfer, and one at the end"
+             : "lost transfers were not checked: none was clearly declined, so the bank may "
+               "acknowledge those that lack funds; have it decline them with status 409, "
+               "or start it with more money";
 }
 
 std::string blind_spot_of_counter(const JudgedRun& run) {
@@ -130,19 +147,14 @@ void doubt_unreadable_values(JudgedRun& run) {
       key.unreadable = &one;
     }
   }
-  const auto verdict =
-      std::ranges::find(run.judgement.verdicts, checks::activity, &Verdict::checker);
-  if (example == nullptr || repeats < std::max(min_repeats, repeats_per_recovery * recoveries) ||
-      verdict == run.judgement.verdicts.end()) {
+  if (example == nullptr || repeats < std::max(min_repeats, repeats_per_recovery * recoveries))
     return;
-  }
-  add_doubt(
-      *verdict, {UnknownCause::undecided, possible_anomaly},
+  doubt_activity(
+      run,
       fmt::format("values seem to be lost or damaged: key {} had been written, but kept giving "
                   "responses without a readable value ({}); check the updates with faultrig try",
                   printable(example->key.value_or(Value()).to_string()),
                   printable(example->error.value_or(""))));
-  run.judgement.validity = Validity::unknown;
 }
 
 void note_watch_of_queue(JudgedRun& run) {

@@ -224,11 +224,12 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
     }
     if (contradiction.empty() && !is_reversed) return verdict;
     if (may_have_ignored && !is_reversed) {
-      add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
-                fmt::format("transfers seem to be lost or repeated, or to move a wrong amount: {}. "
-                            "The reads showed funds for them, but the bank declined none, so it "
-                            "may ignore some. To rule that out, start it with much more money",
-                            contradiction));
+      add_doubt(
+          verdict, {UnknownCause::undecided, possible_anomaly},
+          fmt::format("transfers seem to be lost or repeated, or to move a wrong amount: {}. "
+                      "The reads showed funds for them, but none was clearly declined, so the bank "
+                      "may ignore some. To rule that out, start it with much more money",
+                      contradiction));
       break;
     }
     if (is_reversed) {

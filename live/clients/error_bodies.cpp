@@ -75,8 +75,11 @@ bool reports_deleted_row(const std::string& text) {
 
 bool reports_lack_of_funds(const std::string& text) {
   return has_body_field(text, [](const std::string&, const Value& value) {
-    return value.is_string() && strings::contains(value.as_string(), "insufficient") &&
-           strings::contains_any(value.as_string(), {"funds", "balance"});
+    if (!value.is_string()) return false;
+    const std::string words = strings::replace_all(value.as_string(), "_", " ");
+    return words == "nsf" || words == "no funds" || words == "insufficient" ||
+           (strings::contains_any(words, {"insufficient", "not enough"}) &&
+            strings::contains_any(words, {"funds", "balance", "money"}));
   });
 }
 
