@@ -33,18 +33,34 @@ Value with_edited_rows(const Value& value, std::string_view path, const RowEdit&
   return {std::move(fields)};
 }
 
+constexpr std::string_view statuses_without_effect[] = {
+    "failed",    "failure",      "error",    "declined",  "rejected", "refused",
+    "denied",    "aborted",      "canceled", "cancelled", "void",     "voided",
+    "duplicate", "deduplicated", "skipped",  "ignored",   "noop"};
+
+// Saves parsing most lists twice.
 bool names_failed_attempt(const std::string& json) {
-  return strings::contains_any(
-      strings::lower_case(json),
-      {R"("failed")", R"("failure")", R"("declined")", R"("rejected")", R"("aborted")"});
+  const std::string lower = strings::lower_case(json);
+  return strings::contains(lower, "false") ||
+         std::ranges::any_of(statuses_without_effect,
+                             [&](std::string_view word) { return strings::contains(lower, word); });
+}
+
+bool marks_failed_attempt(const Value::Field& field) {
+  constexpr std::string_view status_names[] = {"status", "state", "outcome", "result"};
+  constexpr std::string_view success_flags[] = {"success", "succeeded", "ok", "applied"};
+  const std::string name = strings::lower_case(field.first);
+  if (field.second == Value(false)) return strings::is_among(name, success_flags);
+  if (field.second == Value(true)) {
+    return name == "is_duplicate" || name == "isduplicate" ||
+           strings::is_among(name, statuses_without_effect);
+  }
+  return strings::is_among(name, status_names) && field.second.is_string() &&
+         strings::is_among(strings::lower_case(field.second.as_string()), statuses_without_effect);
 }
 
 bool is_failed_attempt(const Value& row) {
-  return row.is_map() && std::ranges::any_of(row.as_map(), [](const Value::Field& field) {
-           constexpr std::string_view names[] = {"status", "state", "outcome", "result"};
-           return strings::is_among(strings::lower_case(field.first), names) &&
-                  field.second.is_string() && names_failed_attempt(field.second.to_string());
-         });
+  return row.is_map() && std::ranges::any_of(row.as_map(), marks_failed_attempt);
 }
 
 void drop_failed_attempts(Value::List& rows, std::string_view field) {

@@ -13,6 +13,9 @@ def pay(element):
     fails = not statuses and element % 3 == 0
     if "paid" not in statuses or mode == "buggy":
         payments.append({"n": element, "status": "failed" if fails else "paid"})
+    else:
+        marks = [{"status": "Skipped"}, {"status": "duplicate"}, {"status": "", "duplicate": True}]
+        payments.append({"n": element, **marks[len(payments) % 3]})
     return 502 if fails else 200, {}
 
 
