@@ -154,8 +154,8 @@ class RunInProgress {
     watch_.look_at_everything();
     record_.main_ended = now();
     if (waited_for_.empty() || record_.environment_error) return;
-    const bool waited_for_setup =
-        parts_.setup != nullptr && !parts_.setup->has_passed() && injector_.records().empty();
+    const bool waited_for_setup = parts_.setup != nullptr && !parts_.setup->has_passed() &&
+                                  (injector_.records().empty() || parts_.setup->error());
     if (waited_for_setup) return;
     const bool was_in_vain =
         std::ranges::none_of(injector_.records(),

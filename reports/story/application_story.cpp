@@ -109,6 +109,11 @@ Sentence read_step(const Operation& read, const std::string& element,
 // The first fault of the family that took effect and was active at some time in the period.
 const FaultRecord* fault_during(const RunRecord& record, std::string_view family,
                                 SuspectPeriod period) {
+  // A fault that begins within the period is likelier to matter than one that only ends there.
+  for (const FaultRecord& fault : record.faults) {
+    const bool begins_within = fault.started >= period.from && fault.started <= period.to;
+    if (fault.took_effect && fault.family == family && begins_within) return &fault;
+  }
   const auto found = std::ranges::find_if(record.faults, [&](const FaultRecord& fault) {
     return fault.took_effect && fault.family == family && fault.started <= period.to &&
            fault.ended.value_or(Time::max()) >= period.from;

@@ -28,8 +28,11 @@ std::string explain_by_pending_work(const InvalidRun& run) {
     seen.insert(read.output.as_list().begin(), read.output.as_list().end());
     const Operation* const before = std::exchange(last_reads[read.node], &read);
     if (before == nullptr || before->completed_at > read.invoked_at) continue;
+    const bool reads_database = run.client().text("read", "").starts_with(read.node + ":");
     const auto may_lose_data = [&](const FaultRecord& fault) {
-      return !fault.kind.starts_with("link-") && fault.family != "pause" &&
+      const bool kills_other_node = reads_database && fault.family == "kill" &&
+                                    std::ranges::count(fault.targets, read.node) == 0;
+      return !fault.kind.starts_with("link-") && fault.family != "pause" && !kills_other_node &&
              fault.started <= read.complete_time &&
              fault.ended.value_or(Time::max()) >= before->invoke_time;
     };
@@ -40,8 +43,8 @@ std::string explain_by_pending_work(const InvalidRun& run) {
       ++departures;
     }
   }
-  // Reads rarely catch a job if the workers are fast.
-  if (departures < (seen.size() < few ? 1 : min_departures)) return "";
+  // Reads rarely catch a job if the workers are fast, and few reads succeed under heavy faults.
+  if (departures < (seen.size() < few || last.as_list().empty() ? 1 : min_departures)) return "";
   return "rows left the list without a crash, and few or none remain, so either it holds the "
          "jobs that wait, or its rows expire; have `client.read` return all finished work";
 }
