@@ -15,6 +15,7 @@
 #include "harness/run/service.hpp"
 #include "reports/words.hpp"
 #include "runner/balance_jumps.hpp"
+#include "runner/composite_ids.hpp"
 
 namespace faultrig {
 namespace {
@@ -89,30 +90,6 @@ std::string blind_spot_of_queue(JudgedRun& run) {
     }
   }
   return "";
-}
-
-// Without `client.answer`, an ID is the whole body, and a timestamp in it makes each one unique.
-void doubt_timestamped_ids(JudgedRun& run) {
-  const auto is_metadata = [](const Value::Field& field) {
-    const std::string name = strings::lower_case(field.first);
-    return name == "ts" || name == "at" || name.ends_with("_at") || field.first.ends_with("At") ||
-           strings::contains_any(name, {"created", "time", "date", "request", "trace"});
-  };
-  const auto verdict = std::ranges::find(run.judgement.verdicts, "unique-ids", &Verdict::checker);
-  if (verdict == run.judgement.verdicts.end()) return;
-  std::set<Value> ids;
-  for (const Operation& one : run.history.operations()) {
-    if (!one.output.is_map() || one.output.find("id") == nullptr) continue;
-    Value::Map fields = one.output.as_map();
-    std::erase_if(fields, is_metadata);
-    if (ids.emplace(std::move(fields)).second) continue;
-    add_doubt(*verdict, {UnknownCause::undecided, possible_anomaly},
-              fmt::format("two responses have the `id` {}, and differ only in a field such as a "
-                          "timestamp; set `answer = \"id\"` under [client]",
-                          printable(one.output.field_or_nil("id").to_string())));
-    run.judgement.validity = Validity::unknown;
-    return;
-  }
 }
 
 // An unreadable response counts as a failed read. But if a written key keeps giving those until its
@@ -201,7 +178,7 @@ void warn_of_blind_spots(JudgedRun& run) {
   warn_of_idle_nodes(run);
   note_watch_of_queue(run);
   if (plan.workload == "register") return doubt_unreadable_values(run);
-  if (plan.workload == "unique_ids") return doubt_timestamped_ids(run);
+  if (plan.workload == "unique_ids") return doubt_composite_ids(run);
   std::string warning = plan.workload == "bank"      ? blind_spot_of_bank(run)
                         : plan.workload == "counter" ? blind_spot_of_counter(run)
                                                      : blind_spot_of_queue(run);

@@ -1,0 +1,81 @@
+#include "runner/composite_ids.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
+#include "experiment/suspicion.hpp"
+
+namespace faultrig {
+namespace {
+
+bool is_metadata_name(const std::string& field) {
+  const std::string name = strings::lower_case(field);
+  return name == "ts" || name == "at" || name.ends_with("_at") || field.ends_with("At") ||
+         strings::contains_any(name, {"created", "time", "date", "request", "trace", "correlation",
+                                      "elapsed", "duration", "meta"});
+}
+
+// The fields of an object at any depth, by their paths as in `client.answer`.
+struct IdFields {
+  Value::Map content;
+  std::size_t metadata = 0;
+
+  void add(const Value& object, const std::string& prefix) {
+    for (const auto& [name, value] : object.as_map()) {
+      if (is_metadata_name(name)) {
+        ++metadata;
+      } else if (value.is_map()) {
+        add(value, prefix + name + ".");
+      } else {
+        content.emplace_back(prefix + name, value);
+      }
+    }
+  }
+};
+
+// In an ID such as {node, time, sequence}, the time is a real part.
+bool may_hold_whole_id(const Value::Field& field) {
+  return !strings::contains_any(strings::lower_case(field.first),
+                                {"node", "worker", "shard", "machine", "host", "seq", "count"}) ||
+         strings::contains(strings::lower_case(field.first), "account");
+}
+
+}  // namespace
+
+void doubt_composite_ids(JudgedRun& run) {
+  constexpr std::size_t min_distinct = 10;  // with fewer, the ID is probably among the metadata
+  const auto verdict = std::ranges::find(run.judgement.verdicts, "unique-ids", &Verdict::checker);
+  if (verdict == run.judgement.verdicts.end()) return;
+  std::set<Value> contents, whole_ids;
+  Value repeated;
+  bool has_several_fields = false;
+  for (const Operation& one : run.history.operations()) {
+    if (!one.output.is_map()) continue;
+    IdFields fields;
+    fields.add(one.output, "");
+    has_several_fields = has_several_fields || fields.content.size() + fields.metadata > 1;
+    const auto [content, is_new] = contents.emplace(fields.content);
+    if (!is_new && repeated.is_nil()) repeated = *content;
+    std::erase_if(fields.content, [](const auto& field) { return !may_hold_whole_id(field); });
+    whole_ids.emplace(std::move(fields.content));
+  }
+  if (!repeated.is_nil() && (repeated.find("id") != nullptr || whole_ids.size() >= min_distinct)) {
+    add_doubt(*verdict, {UnknownCause::undecided, possible_anomaly},
+              fmt::format("two responses have {}, and differ only in a field such as a timestamp; "
+                          "set `client.answer` to the field that holds the ID",
+                          printable(repeated.to_string())));
+    run.judgement.validity = Validity::unknown;
+  } else if (has_several_fields) {
+    run.record.warnings.emplace_back(
+        "IDs were compared as whole objects; if only one of their fields is the ID, name it in "
+        "`client.answer`, or its duplicates may be missed");
+  }
+}
+
+}  // namespace faultrig

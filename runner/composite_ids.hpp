@@ -1,0 +1,12 @@
+// Without `client.answer`, an ID is the whole body, and a timestamp in it makes each one unique.
+#pragma once
+
+#include "experiment/checked_run.hpp"
+
+namespace faultrig {
+
+// Makes a valid run unknown if two IDs are objects that differ only in metadata. Warns if IDs have
+// several fields, since any of them can hide a duplicate.
+void doubt_composite_ids(JudgedRun& run);
+
+}  // namespace faultrig

@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# A request ID does not make an invoice number unique.
+require python3
+run=(faultrig run ./target.toml --faults none --duration 2s --rate 100 --seed 1)
+expect_exit 0 "${run[@]}"
+expect_output 'compared as whole objects'
+expect_exit 0 "${run[@]}" --set 'client.generate=POST /snowflake'
+expect_exit 2 "${run[@]}" --set 'client.generate=POST /repeats'
+expect_output 'data.invoiceNumber'
