@@ -470,7 +470,11 @@ void Supervisor::schedule_restart(Node& node, ExitCause cause, Duration lifetime
   }
   const Duration limit = node.is_between_runs ? max_worker_backoff : max_backoff;
   // Waiting would slow down a worker that exits after each batch.
-  const Duration min_lifetime = node.is_between_runs ? max_worker_backoff / 2 : max_backoff;
+  // The same holds for a server that exits after a number of requests.
+  const bool exits_on_purpose =
+      node.is_between_runs ||
+      (node.is_service && !failed_to_start && node.exit && node.exit->status.how == "exit 0");
+  const Duration min_lifetime = exits_on_purpose ? max_worker_backoff / 2 : max_backoff;
   const Duration first_backoff = node.is_between_runs ? Duration{} : min_backoff;
   node.backoff =
       lifetime < min_lifetime ? std::clamp(node.backoff * 2, min_backoff, limit) : first_backoff;

@@ -1,0 +1,1 @@
+../../ids-in-envelopes/node.py
