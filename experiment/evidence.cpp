@@ -491,6 +491,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     got = measure_service(history.operations(), record.faults, whole_since(record),
                           *record.main_ended, codec);
     Verdict service = check_service(*got, record, history.operations());
+    doubt_rejected_writes(history.operations(), record, service);
     const std::string little = why_too_little(*got, history.operations(), record);
     if (service.validity == Validity::valid && !little.empty()) {
       add_doubt(service, {UnknownCause::too_few_changes}, little);

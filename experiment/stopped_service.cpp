@@ -198,6 +198,35 @@ void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord
   }
 }
 
+void doubt_rejected_writes(std::span<const Operation> operations, const RunRecord& record,
+                           Verdict& verdict) {
+  constexpr int min_rejections = 30, rejections_per_overwrite = 20;
+  if (!is_users_random_load(record) || record.plan.workload != "register") return;
+  std::map<Value, std::string> writing_nodes;  // by key; other nodes may be followers
+  int overwrites = 0, rejections = 0;
+  std::string example;
+  for (const Operation& write : operations) {
+    if (write.f != "write") continue;
+    const Value key = write.key.value_or(Value());
+    if (write.outcome == Outcome::ok) {
+      overwrites += writing_nodes.insert_or_assign(key, write.node).second ? 0 : 1;
+      continue;
+    }
+    const std::string error = write.error.value_or("");
+    const int status = http_status_in(error);
+    const bool is_rejected = status == 400 || status == 409 || status == 412 || status == 422;
+    if (is_rejected && writing_nodes.contains(key) && writing_nodes.at(key) == write.node) {
+      ++rejections;
+      example = error;
+    }
+  }
+  if (rejections < std::max(min_rejections, rejections_per_overwrite * overwrites)) return;
+  add_doubt(verdict, {UnknownCause::undecided},
+            fmt::format("nearly every write to a key that has a value was rejected ({}); "
+                        "`client.write` must replace values too",
+                        printable(error_for_users(example))));
+}
+
 void doubt_declined_cas(std::span<const Operation> operations, const RunRecord& record,
                         Verdict& verdict) {
   if (!is_users_random_load(record) || record.plan.workload != "register") return;

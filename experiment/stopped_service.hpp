@@ -46,4 +46,9 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
 void doubt_declined_cas(std::span<const Operation> operations, const RunRecord& record,
                         Verdict& verdict);
 
+// Makes the verdict unknown if nearly all writes were rejected, as by a request that only creates
+// keys. A register that is never overwritten cannot show a stale read.
+void doubt_rejected_writes(std::span<const Operation> operations, const RunRecord& record,
+                           Verdict& verdict);
+
 }  // namespace faultrig

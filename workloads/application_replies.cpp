@@ -18,12 +18,13 @@ namespace {
 // The fields that lead to one of `wanted`, as `client.answer` has them; empty if there are none.
 std::string path_to_any(const std::set<Value>& wanted, const Value& within) {
   if (!within.is_map()) return "";
+  // A row's ID may equal a wanted number by chance, so it comes last.
   for (const auto& [name, value] : within.as_map()) {
-    if (wanted.contains(value)) return name;
+    if (name != "id" && wanted.contains(value)) return name;
     const std::string rest = path_to_any(wanted, value);
     if (!rest.empty()) return fmt::format("{}.{}", name, rest);
   }
-  return "";
+  return wanted.contains(within.field_or_nil("id")) ? "id" : "";
 }
 
 // "1,012" gives "1012". Any other text stays as it is.

@@ -143,8 +143,8 @@ class LockAnomalyFinder {
           value_words(owner_of(first)), value_words(owner_of(second)), value_words(second.output)));
     }
     const auto release = std::ranges::find_if(releases_, [&](const Operation* one) {
-      return owner_of(*one) != owner_of(first) && one->completed_at > first.invoked_at &&
-             one->invoked_at < second.completed_at;
+      return owner_of(*one) != owner_of(first) && one->invoked_at > first.completed_at &&
+             one->completed_at < second.completed_at;
     });
     if (release != releases_.end()) {
       sentences.emplace_back(fmt::format(

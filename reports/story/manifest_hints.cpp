@@ -192,8 +192,16 @@ bool ignores_owners(const Report& report) {
   std::map<std::optional<Value>, const Operation*> grants;
   std::set<const Operation*> released_by_others;
   int double_grants = 0;
+  // A client certainly holds a lock only from the end of its acquire to the start of its release.
+  std::map<std::int64_t, const Operation*> in_order;
   for (const Operation& one : report.operations) {
-    if (!faults.empty() && one.invoke_time >= faults.front().started) break;
+    const bool is_acquire = one.f == "acquire";
+    const Time time = is_acquire ? ended_at(one) : one.invoke_time;
+    if (faults.empty() || time < faults.front().started)
+      in_order[is_acquire ? one.completed_at : one.invoked_at] = &one;
+  }
+  for (const auto& [event, operation] : in_order) {
+    const Operation& one = *operation;
     const Operation*& grant = grants[one.key];
     if (one.f == "release" && grant != nullptr && grant->input == one.input) grant = nullptr;
     if (one.f == "release" && grant != nullptr && one.outcome == Outcome::ok)

@@ -305,9 +305,11 @@ std::string explain_by_ignored_field(const InvalidRun& run) {
     // An envelope has such a field in every response, whatever the request.
     if (name == "data" || name == "result" || !std::ranges::all_of(responses, shows_default))
       continue;
-    if (request.starts_with("GET ")) {
-      return fmt::format("`client.{}` is a GET request, and has changed nothing; check its method",
-                         f);
+    // A counter's amount need not have the name of its count.
+    if (request.starts_with("GET ") || run.record().plan.workload == "counter") {
+      return fmt::format(
+          "no response to `client.{}` shows an effect; check its method, and the names in its body",
+          f);
     }
     return fmt::format(
         "`client.{0}` does not send the field `{1}`, which is empty in every response to it, as in "

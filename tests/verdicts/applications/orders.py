@@ -63,6 +63,8 @@ def route(method, path):
     if mode == "pending":  # each order is finished by the next read
         with lock:
             shown, orders[:] = orders[:], []
+    if mode == "one-batch" and len(orders) > 30:  # a late worker catches up, and then keeps up
+        shown = []
     numbers = [int(order) if order.isdigit() else order for order in shown]
     return 200, {"orders": [{"id": order, "row": row} for row, order in enumerate(numbers, 1)]}
 

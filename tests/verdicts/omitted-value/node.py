@@ -8,6 +8,8 @@ mode, items, reads, writes = sys.argv[1], {}, itertools.count(), itertools.count
 
 
 def route(method, key, value):
+    if method == "PUT" and mode == "creates" and key in items:
+        return 409, "already exists"
     if method == "PUT" and mode == "inserts":
         items.setdefault(key, {"value": value})
     elif method == "PUT":

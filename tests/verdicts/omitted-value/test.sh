@@ -7,6 +7,3 @@ expect_exit 0 "${run[@]}" --set target.mode=busy
 expect_exit 1 "${run[@]}" --set target.mode=forgets
 expect_exit 2 "${run[@]}" --set target.mode=damages
 expect_output 'lost or damaged'
-expect_exit 0 faultrig try ./target.toml
-expect_exit 1 faultrig try ./target.toml --set target.mode=inserts
-expect_output 'That is the previous value'

@@ -1,0 +1,1 @@
+../omitted-value/node.py
