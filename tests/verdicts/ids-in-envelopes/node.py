@@ -9,7 +9,7 @@ numbers = itertools.count()
 
 def route(_method, path, _body):
     number = next(numbers)
-    if path == "/recycles" and number == 300:
+    if path == "/recycles" and number == 100:
         os._exit(0)
     return 200, {
         "/repeats": {"data": {"invoiceNumber": number % 15}, "requestId": number},
