@@ -214,7 +214,8 @@ void doubt_rejected_writes(std::span<const Operation> operations, const RunRecor
     }
     const std::string error = write.error.value_or("");
     const int status = http_status_in(error);
-    const bool is_rejected = status == 400 || status == 409 || status == 412 || status == 422;
+    const bool is_rejected =
+        status / 100 == 2 || status == 400 || status == 409 || status == 412 || status == 422;
     if (is_rejected && writing_nodes.contains(key) && writing_nodes.at(key) == write.node) {
       ++rejections;
       example = error;
@@ -222,8 +223,8 @@ void doubt_rejected_writes(std::span<const Operation> operations, const RunRecor
   }
   if (rejections < std::max(min_rejections, rejections_per_overwrite * overwrites)) return;
   add_doubt(verdict, {UnknownCause::undecided},
-            fmt::format("nearly every write to a key that has a value was rejected ({}); "
-                        "`client.write` must replace values too",
+            fmt::format("nearly every write to a key that has a value seems to be rejected ({}); "
+                        "`client.write` must replace values too, and acknowledge that",
                         printable(error_for_users(example))));
 }
 

@@ -128,6 +128,12 @@ std::string explain_by_misdirected_releases(const InvalidRun& run);
 // Returns advice if a bank's anomaly disappears when each transfer's `from` and `to` are swapped,
 // and otherwise "".
 std::string explain_by_swapped_accounts(const InvalidRun& run);
+// Returns advice if a bank's anomaly disappears when one side of each transfer is account 0, as for
+// a field that the server does not know, and otherwise "".
+std::string explain_by_default_account(const InvalidRun& run);
+// Returns advice if `client.answer` takes the first of several items, and no key's value ever
+// changes, and otherwise "".
+std::string explain_by_oldest_version(const InvalidRun& run);
 
 // Returns advice if a bank's balances fit its accounts in another order, or accounts numbered from
 // 1, and otherwise "". See row_order.cpp.

@@ -548,6 +548,45 @@ std::string explain_by_missing_owner(const InvalidRun& run) {
          "unable to tell the clients apart";
 }
 
+std::string explain_by_default_account(const InvalidRun& run) {
+  if (run.record().plan.workload != "bank") return "";
+  for (const auto& [side, other] : {std::pair("from", "to"), std::pair("to", "from")}) {
+    std::vector<Operation> operations = run.copy_of_operations();
+    for (Operation& operation : operations) {
+      if (operation.f != "transfer") continue;
+      const Value& sent = operation.input;
+      operation.input = Value::map(
+          {{"amount", sent.field_or_nil("amount")}, {side, 0}, {other, sent.field_or_nil(other)}});
+    }
+    if (run.recheck(operations) != Validity::valid) continue;
+    return fmt::format(
+        "the bank is correct if each transfer goes {0} account 0; check the name of the field that "
+        "holds `{{{0}}}` in `client.transfer`",
+        side);
+  }
+  return "";
+}
+
+std::string explain_by_oldest_version(const InvalidRun& run) {
+  const std::string answer = run.client().text("read_answer", run.client().text("answer", ""));
+  const std::size_t index = ("." + answer + ".").rfind(".0.");
+  if (index == std::string::npos || !run.responses().contains("read")) return "";
+  const std::string second_item = answer.substr(0, index) + "1";
+  std::map<Value, Value> values;  // by key
+  const SuccessResponse* example = nullptr;
+  for (const SuccessResponse& response : run.responses().at("read")) {
+    const Operation& read = run.operation_of(response);
+    if (!read.key || read.output.is_nil()) continue;
+    if (values.try_emplace(*read.key, read.output).first->second != read.output) return "";
+    if (example == nullptr && response.fields.contains(second_item)) example = &response;
+  }
+  if (example == nullptr) return "";
+  return fmt::format(
+      "`client.answer` takes the first of several items, which never changes, as in `{}`; have "
+      "`client.read` return the newest one first",
+      shown(example->text));
+}
+
 std::string explain_by_swapped_accounts(const InvalidRun& run) {
   if (run.record().plan.workload != "bank") return "";
   std::vector<Operation> operations = run.copy_of_operations();

@@ -17,6 +17,7 @@ def route(method, path, _):
             horizon = time.monotonic() - (3 if mode == "stale" else 0)
             return 200, next(shown for at, shown in reversed(snapshots) if at <= horizon)
         source, target, amount = map(int, path.split("/")[1:])
+        source, target = (0 if mode == "no-from" else source), (0 if mode == "no-to" else target)
         if balances[source] < amount:
             return (200 if mode == "silent" else 422 if mode == "loses" else 402), None
         if next(transfers) == 3 and mode == "loses":

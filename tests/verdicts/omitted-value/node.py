@@ -8,6 +8,12 @@ mode, items, reads, writes = sys.argv[1], {}, itertools.count(), itertools.count
 
 
 def route(method, key, value):
+    if mode == "versions":
+        versions = items.setdefault(key, [])
+        if method == "PUT":
+            versions.append(value)
+            return 200, {"created": len(versions) == 1}
+        return 200, {"versions": versions[:]}
     if method == "PUT" and mode == "creates" and key in items:
         return 409, "already exists"
     if method == "PUT" and mode == "inserts":
