@@ -161,7 +161,7 @@ class Tryout final : public RunObserver {
       : manifest_(experiment.manifest),
         steps_(with_other_nodes(experiment)),
         workers_(std::min(experiment.plan.nodes, experiment.plan.clients)),
-        usual_duration_(experiment.plan.duration),
+        plan_duration_(experiment.plan.duration),
         is_script_(is_script_name(experiment.plan.workload)),
         is_exactly_once_(experiment.plan.workload == "exactly_once") {
     const Options client =
@@ -183,8 +183,8 @@ class Tryout final : public RunObserver {
 
   const std::shared_ptr<live::ClientRun>& clients() const { return clients_; }
   std::chrono::milliseconds max_duration() const {
-    if (!rows_ || manifest_.services.empty()) return usual_duration_;
-    return std::max<std::chrono::milliseconds>(usual_duration_, try_worker_timeout);
+    if (!rows_ || manifest_.services.empty()) return plan_duration_;
+    return std::max<std::chrono::milliseconds>(plan_duration_, try_worker_timeout);
   }
   void note_request(ProcessId process, const Value& body) {
     decoded_[process] = {{true, body.to_string()}};
@@ -289,10 +289,10 @@ class Tryout final : public RunObserver {
     void see(const GeneratorEvent&) const {}
   };
 
-  // Only a worker that has not shown any work yet gets more than the usual duration.
+  // Only a worker that has not shown any work yet gets more than the plan's duration.
   void check_timeout(Time now) {
-    if (is_done_ || awaits_worker_ || has_timed_out_ || now < *began_ + usual_duration_ ||
-        max_duration() == usual_duration_) {
+    if (is_done_ || awaits_worker_ || has_timed_out_ || now < *began_ + plan_duration_ ||
+        max_duration() == plan_duration_) {
       return;
     }
     awaits_worker_ = setup_ != nullptr && setup_->only_awaits_worker();
@@ -448,8 +448,8 @@ class Tryout final : public RunObserver {
   const TargetManifest& manifest_;
   const std::vector<TryStep> steps_;
   const int workers_;  // each has a node of its own
-  const std::chrono::milliseconds usual_duration_;
-  bool awaits_worker_ = false, has_timed_out_ = false;  // one is set after the usual duration
+  const std::chrono::milliseconds plan_duration_;
+  bool awaits_worker_ = false, has_timed_out_ = false;  // one is set after the plan's duration
   const bool is_script_;
   bool is_exactly_once_;
   std::optional<RowComparison> rows_;
