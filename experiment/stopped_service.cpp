@@ -23,6 +23,7 @@ namespace {
 
 constexpr std::size_t min_failed_updates = 10, min_refused_acquires = 20;
 constexpr int min_declined_cas = 6;
+constexpr int min_hung_updates = 6;  // each holds up a client, so a run has few of them
 constexpr Duration min_time_stuck = std::chrono::seconds(2);
 
 bool is_users_random_load(const RunRecord& record) {
@@ -82,6 +83,14 @@ bool may_lack_shard(const RunRecord& record, Time at) {
            return fault.family != "clock" && fault.started <= at &&
                   at <= fault.ended.value_or(Time::max());
          });
+}
+
+// Whether the next of `successes`, which are in order of invocation, ended while `update` waited.
+bool is_overtaken(const Operation& update, std::span<const Operation* const> successes,
+                  Duration timeout) {
+  const auto next =
+      std::ranges::upper_bound(successes, update.invoke_time, {}, &Operation::invoke_time);
+  return next != successes.end() && (*next)->complete_time < update.invoke_time + timeout;
 }
 
 }  // namespace
@@ -273,7 +282,12 @@ void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& re
   struct Errors {
     std::vector<const Operation*> updates;  // since the key was last served
     int successes_at_last = 0;
+    int overtaken = 0;  // those that hung while a later update succeeded
   };
+  std::vector<const Operation*> successful;
+  for (const Operation& update : operations) {
+    if (update.outcome == Outcome::ok && role_of(update.f).changes) successful.push_back(&update);
+  }
   std::map<std::pair<Value, std::string>, Errors> errors;
   int successes = 0;
   const FaultWindows faults(record.faults);
@@ -296,13 +310,15 @@ void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& re
       } else if (is_stuck && !may_lack_shard(record, update.invoke_time) &&
                  !may_lack_funds(update, balances)) {
         Errors& key = errors[object];
-        if (std::exchange(key.successes_at_last, successes) < successes)
+        const bool hangs_alone = hangs && is_overtaken(update, successful, record.plan.timeout);
+        if (hangs_alone) ++key.overtaken;
+        if (std::exchange(key.successes_at_last, successes) < successes || hangs_alone)
           key.updates.push_back(&update);
       }
     }
   }
   for (const auto& [key, of_key] : errors) {
-    if (of_key.updates.size() < min_failed_updates) continue;
+    if (of_key.updates.size() < min_failed_updates && of_key.overtaken < min_hung_updates) continue;
     const Operation &first = *of_key.updates.front(), &last = *of_key.updates.back();
     // The load may have moved on to other keys before this one could recover.
     const bool is_retired = last.invoke_time + min_time_stuck < *record.main_ended;
