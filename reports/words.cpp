@@ -86,6 +86,9 @@ std::string fault_clause(const FaultRecord& fault) {
   const std::string was = fault.targets.size() == 1 ? "was" : "were";
   const std::string when = fmt::format("from {} to {}", seconds(fault.started), until(fault.ended));
   const FaultDescription* known = find_fault(fault.kind);
+  if (fault.kind == "restart" && fault.targets.size() == 1) {
+    return fmt::format("{} was killed and restarted {}", who, when);
+  }
   if (known != nullptr && !known->phrases.state.empty()) {
     return fmt::format("{} {} {} {}", who, was, known->phrases.state, when);
   }

@@ -326,9 +326,10 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
     if (chapter.likely_cause.empty()) period.to = ended_at(request.reads.back());
   }
   if (record.faults.empty()) return;
-  const std::span<const Operation> cited =
-      request.reads.size() > 1 ? std::span(request.reads).first(1) : std::span(&first, 1);
-  chapter.faults = active_faults(record, cited, period);
+  Operation cited = request.reads.size() > 1 ? request.reads.front() : first;
+  // Any service may have repeated the work, not only the one that accepted it.
+  if (request.effects() > 1 && chapter.likely_cause.empty()) cited.node.clear();
+  chapter.faults = active_faults(record, std::span(&cited, 1), period);
 }
 
 // A usual cause is named only if the fault that it needs was active during the cited operations.

@@ -344,8 +344,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   }
   if (report.record->plan.workload == "bank" &&
       (is_about_reads || verdict.checker == "transfers") && are_reads_constant(report.operations)) {
-    return "The balances never changed. Either the bank ignores transfers, or the requests under "
-           "[client] have a wrong field, path or query.";
+    return "The balances never changed. Either the bank ignores transfers, or `client.transfer` "
+           "or `client.read` has a wrong field, path or query.";
   }
   if (verdict.checker == "transfers" && are_banks_separate(report.operations)) {
     return "Each node ends with different balances. If they are separate banks, set `nodes = 1` or "

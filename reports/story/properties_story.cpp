@@ -12,6 +12,7 @@
 #include "checkers/invariants/findings.hpp"
 #include "reports/story/advice.hpp"
 #include "reports/story/chapters.hpp"
+#include "reports/story/counter_drift.hpp"
 #include "reports/story/operation_text.hpp"
 #include "reports/words.hpp"
 
@@ -89,6 +90,28 @@ std::optional<SuspectPeriod> period_of_loss(const BrokenProperties& evidence,
                        ended_at(first_bad == operations.end() ? *bad : *first_bad)};
 }
 
+// Replaces the chapter's faults by those of the time when the counter went wrong.
+void explain_counter_drift(const Finding& finding, const Report& report, Chapter& chapter) {
+  const auto read = std::ranges::find(finding.operations, "read", &Operation::f);
+  if (read == finding.operations.end() || report.record->faults.empty()) return;
+  const std::optional<CounterDrift> drift = find_counter_drift(report.operations, *read);
+  if (!drift) {
+    chapter.faults = faults_before(*report.record, ended_at(*read), read->node);
+    chapter.are_faults_earlier = true;
+    return;
+  }
+  const Operation &right = *drift->last_right, &wrong = *drift->first_wrong;
+  chapter.steps.emplace_back(fmt::format(
+      "The last read from {} that matched the adds showed {} at {}. The next showed {} at {}.",
+      right.node, value_words(right.output), seconds(right.invoke_time), value_words(wrong.output),
+      seconds(wrong.invoke_time)));
+  chapter.faults = active_faults(*report.record, std::span(&wrong, 1),
+                                 SuspectPeriod{right.invoke_time, ended_at(wrong)});
+  if (!chapter.faults->empty()) return;
+  chapter.faults = faults_before(*report.record, ended_at(wrong), wrong.node);
+  chapter.are_faults_earlier = true;
+}
+
 // What took an element away from some nodes: a deletion names none, so it is no part of the proof.
 void explain_deletions(const Finding& finding, const Report& report, Chapter& chapter) {
   const auto added = std::ranges::find(finding.operations, std::string("add"), &Operation::f);
@@ -141,6 +164,9 @@ std::string headline_of(const Verdict& verdict, const BrokenProperties& evidence
   const auto& [property, count] = evidence.counts.front();
   if (property == "lost write") {
     return "A lost write" + (first.key ? ": key " + value_words(*first.key) : "");
+  }
+  if (property == "came back") {  // or it may never have been gone
+    return "A deleted value was read" + (first.key ? ": key " + value_words(*first.key) : "");
   }
   if (property != "lost") return "";
   if (count > 1) return loss_headline(verdict, count);
@@ -306,7 +332,9 @@ void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
     told.push_back(finding.property);
     if (finding.property == "lost" && evidence.reads_are_projected) {
       explain_loss(finding, chapter);
-    } else if (finding.property == "lost write") {  // the headline has named the key
+    } else if (finding.property == "lost write" ||
+               (finding.property == "came back" && &finding == &first)) {
+      // The headline has named the key.
       chapter.steps.push_back({capital(finding.words) + ".", indices_of(finding.operations)});
     } else {
       chapter.steps.push_back(
@@ -321,6 +349,12 @@ void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
   if (report.record != nullptr) {
     chapter.faults = active_faults(*report.record, first.operations,
                                    period_of_loss(evidence, report.operations));
+    if (first.property == "out of bounds") explain_counter_drift(first, report, chapter);
+    if (verdict.checker == "unique-ids" && first.operations.size() > 1) {
+      const auto pair = std::span(first.operations).first(2);  // later copies prove nothing more
+      chapter.faults = active_faults(
+          *report.record, pair, SuspectPeriod{pair.front().invoke_time, ended_at(pair.back())});
+    }
   }
   chapter.false_alarms = possible_false_alarms(report, first.key, client_causes_of(verdict));
   if (report.record != nullptr) {

@@ -340,7 +340,10 @@ Chapter build_chapter(const Report& report, const Verdict& verdict) {
   Chapter chapter;
   chapter.checker = verdict.checker;
   chapter.validity = verdict.validity;
-  chapter.guarantee = describe_guarantee(verdict.checker);
+  // `activity` also reports symptoms that no other check covers.
+  if (verdict.checker != checks::activity || verdict.why.cause != UnknownCause::undecided) {
+    chapter.guarantee = describe_guarantee(verdict.checker);
+  }
   std::visit([&](const auto& evidence) { explain_evidence(evidence, verdict, report, chapter); },
              verdict.evidence);
   std::ranges::stable_sort(chapter.operations, {}, &Operation::invoked_at);

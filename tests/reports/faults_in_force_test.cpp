@@ -150,6 +150,39 @@ TEST(ActiveFaults, only_the_last_of_very_many_ended_faults_gets_a_remark) {
   EXPECT_EQ(std::ranges::count(faults, "", &ActiveFault::remark), count + 1);
 }
 
+TEST(ActiveFaults, of_a_counter_are_those_of_the_time_when_it_went_wrong) {
+  FaultyRun run;
+  run.inject("kill-one", 1.5, 1.6);
+  run.inject("kill-one", 3, 3.1);
+  run.inject("kill-one", 5, 5.1);
+  run.operations = {make_operation(0, "add", 5, {}, Outcome::ok, 1, 1.1, "n1"),
+                    make_operation(0, "add", -1, {}, Outcome::ok, 1.2, 1.3, "n1"),
+                    make_operation(1, "read", {}, 4, Outcome::ok, 2, 2.1, "n1"),
+                    make_operation(1, "read", {}, 0, Outcome::ok, 4, 4.1, "n1"),
+                    make_operation(1, "read", "final", 0, Outcome::ok, 9, 9.1, "n1")};
+  number_events(run.operations);
+  run.violate("out of bounds", {run.operations.back()}, false);
+  EXPECT_EQ(run.ranking(), std::vector{2});
+  expect_part(tell(run.report()).chapters.at(0).steps.back().text,
+              "showed 4 at 2.000 s. The next showed 0 at 4.000 s");
+  run.operations[2].output = 0;  // no read was ever right
+  EXPECT_EQ(run.ranking(), (std::vector{3, 2, 1}));
+}
+
+TEST(ActiveFaults, of_a_duplicate_id_are_those_before_its_second_use) {
+  FaultyRun run;
+  run.inject("kill-one", 2, 2.1);
+  run.inject("clock-drift", 2.5, 3.5);
+  run.inject("kill-one", 4, 5);
+  for (const int at : {1, 3, 5}) {
+    run.operations.push_back(make_operation(0, "generate", {}, 1, Outcome::ok, at, at + 0.1, "n1"));
+  }
+  number_events(run.operations);
+  run.violate("duplicated", run.operations, false);
+  run.verdicts.front().checker = "unique-ids";
+  EXPECT_EQ(run.ranking(), (std::vector{1, 2}));
+}
+
 RC_GTEST_PROP(ActiveFaults, those_that_overlap_a_cited_operation_come_first, ()) {
   FaultyRun run;
   std::vector<Operation> cited;

@@ -1,0 +1,67 @@
+#include "reports/story/counter_drift.hpp"
+
+#include <iterator>
+#include <map>
+
+namespace faultrig {
+namespace {
+
+// The positive and the negative amounts of some adds. Doubles cannot overflow.
+struct AddSums {
+  double positive = 0, negative = 0;
+  void add(double amount) { (amount > 0 ? positive : negative) += amount; }
+};
+
+// The sums of the adds that came before an event.
+class AddsByEvent {
+ public:
+  explicit AddsByEvent(const std::map<std::int64_t, double>& amounts) {
+    AddSums sums;
+    for (const auto& [event, amount] : amounts) {
+      sums.add(amount);
+      sums_.emplace_hint(sums_.end(), event, sums);
+    }
+  }
+  AddSums before(std::int64_t event) const {
+    const auto later = sums_.lower_bound(event);
+    return later == sums_.begin() ? AddSums() : std::prev(later)->second;
+  }
+
+ private:
+  std::map<std::int64_t, AddSums> sums_;
+};
+
+}  // namespace
+
+std::optional<CounterDrift> find_counter_drift(std::span<const Operation> operations,
+                                               const Operation& wrong_read) {
+  std::map<std::int64_t, double> by_start, by_end;
+  for (const Operation& add : operations) {
+    if (add.f != "add" || add.key != wrong_read.key || !add.input.is_integer()) continue;
+    const auto amount = static_cast<double>(add.input.as_integer());
+    if (add.outcome != Outcome::fail) by_start[add.invoked_at] = amount;
+    if (add.outcome == Outcome::ok) by_end[add.completed_at] = amount;
+  }
+  const AddsByEvent started(by_start), acknowledged(by_end);
+  CounterDrift drift;
+  for (const Operation& read : operations) {
+    if (read.invoked_at > wrong_read.invoked_at) break;
+    if (read.f != "read" || read.outcome != Outcome::ok || read.key != wrong_read.key ||
+        read.node != wrong_read.node || !read.output.is_integer()) {
+      continue;
+    }
+    const AddSums certain = acknowledged.before(read.invoked_at);
+    const AddSums possible = started.before(read.completed_at);
+    const auto value = static_cast<double>(read.output.as_integer());
+    if (certain.positive + possible.negative <= value &&
+        value <= certain.negative + possible.positive) {
+      drift = {&read};
+    } else if (drift.first_wrong == nullptr) {
+      drift.first_wrong = &read;
+    }
+  }
+  if (drift.last_right == nullptr || drift.first_wrong == nullptr) return std::nullopt;
+  return drift;
+}
+
+}  // namespace faultrig

@@ -1,0 +1,22 @@
+// Finds when a counter went wrong, which can be long before the read that proves it.
+#pragma once
+
+#include <optional>
+#include <span>
+
+#include "checkers/history/history.hpp"
+
+namespace faultrig {
+
+// Two consecutive reads of a counter on one node.
+struct CounterDrift {
+  const Operation* last_right = nullptr;
+  const Operation* first_wrong = nullptr;
+};
+
+// Looks at the reads on the node and key of `wrong_read`, up to that one. A read is right if it is
+// within the bounds of a linearizable counter that starts at 0. Returns nullopt if none is.
+std::optional<CounterDrift> find_counter_drift(std::span<const Operation> operations,
+                                               const Operation& wrong_read);
+
+}  // namespace faultrig
