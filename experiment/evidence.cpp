@@ -170,8 +170,10 @@ std::string why_too_little(const ServiceRecord& service, std::span<const Operati
     if (operation.outcome == Outcome::ok) ++done;
   }
   if (done == 0 || tried < many_tries) return "";
-  constexpr const char* remedy =
-      "try less frequent faults (nemesis.interval_ms) or a longer run (--duration)";
+  const char* const remedy =
+      record.faults.empty()
+          ? "see the errors of the others"
+          : "try less frequent faults (nemesis.interval_ms) or a longer run (--duration)";
   if (done < min_changes) {
     return fmt::format("only {} of {} updates succeeded, but at least {} are required: {}", done,
                        tried, min_changes, remedy);

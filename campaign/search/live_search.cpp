@@ -410,6 +410,7 @@ LiveSearchReport LiveSearch::report() const {
 
 void LiveSearch::add_not_exercised(LiveSearchReport& report) const {
   for (const auto& [kind, reason] : variation_.left_out()) {
+    if (faults_.contains(kind)) continue;  // the first runs had it
     (variation_.is_unsupported(kind) ? report.unsupported : report.not_exercised)[reason].push_back(
         kind);
   }
@@ -420,8 +421,7 @@ void LiveSearch::add_not_exercised(LiveSearchReport& report) const {
     }
   }
   for (const auto& [kind, count] : faults_) {
-    if (count.effective == 0 && !variation_.left_out().contains(kind))
-      report.not_exercised["injected, but without effect"].push_back(kind);
+    if (count.effective == 0) report.not_exercised["injected, but without effect"].push_back(kind);
   }
   for (const std::string& workload : runner_.experiment().manifest.workloads) {
     if (checked_workloads_.contains(workload)) continue;

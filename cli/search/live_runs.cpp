@@ -3,8 +3,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <condition_variable>
 #include <cstdio>
 #include <filesystem>
+#include <mutex>
+#include <thread>
 
 #include "campaign/ending.hpp"
 #include "campaign/search/live_search.hpp"
@@ -43,6 +46,21 @@ LiveSearch::Progress live_search_progress(milliseconds budget) {
     fmt::print(stderr, "{:>4} s of {} s  {}{}", now.count(), budget.count() / 1'000,
                search_counts(report), is_live ? "" : "\n");
   };
+}
+
+// Prints one line if the search outlasts its budget, since it may then be silent for minutes.
+// Destroying the thread cancels that.
+std::jthread announce_overtime(milliseconds budget) {
+  return std::jthread([budget](const std::stop_token& stop) {
+    constexpr std::chrono::seconds grace{10};
+    std::mutex mutex;
+    std::unique_lock lock(mutex);
+    std::condition_variable_any().wait_for(lock, stop, budget + grace, [] { return false; });
+    if (stop.stop_requested()) return;
+    std::fputs(on_terminal(stderr) ? "\r\033[K" : "", stderr);
+    std::fputs("the budget is used up; waiting for the last runs' verdicts, or for Ctrl-C\n",
+               stderr);
+  });
 }
 
 void write_named_page(const LiveSearchReport& report, const std::string& file) {
@@ -107,7 +125,10 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   // The last fifth of the budget is for findings that still have no small plan.
   live_search.prefer_shrinking_after(interruption.cancellation().with_budget(budget * 4 / 5));
   Tally tally;
-  ExitCode code = report_errors([&] { tally = live_search.explore({threads, whole}); });
+  ExitCode code = report_errors([&] {
+    const std::jthread notice = flags.quiet ? std::jthread() : announce_overtime(budget);
+    tally = live_search.explore({threads, whole});
+  });
   if (!flags.quiet && on_terminal(stderr)) fmt::print(stderr, "\r\033[K");
   if (const std::optional<Trial>& failed = live_search.failed_smoke_test()) {
     fmt::print("The search stopped because its first run, without faults, {}:\n\n{}",

@@ -464,12 +464,14 @@ void SetupCheck::reject_request(const Rejections& rejections) {
   if (!is_evident(kinds_.at(last.f))) {
     advice += " If the system was still starting, raise --ready.";
   }
+  // The client has escaped the response's line breaks.
+  const std::string response = strings::replace_all(error_for_users(error), "\\n", " ");
   error_.emplace(
       "setup error:",
       fmt::format("the `{}` request{} failed {} times before any fault, and never worked. The last "
                   "attempt, on {}, ended with: {}. {}",
                   last.f, text.empty() ? "" : fmt::format(" ({})", printable(text)),
-                  rejections.count, last.node, error_for_users(error), advice),
+                  rejections.count, last.node, fmt::join(strings::words(response), " "), advice),
       0);
 }
 

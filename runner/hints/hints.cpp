@@ -77,8 +77,9 @@ void add_untried_faults_hint(JudgedRun& run) {
     }
   }
   suggested.insert(suggested.end(), untried.begin(), untried.end());
-  run.record.hints.push_back(fmt::format("{} faults were not tried; add them with --faults {}",
-                                         listed(untried), fmt::join(suggested, ",")));
+  run.record.hints.push_back(
+      fmt::format("{} faults were not tried in this run; add them with --faults {}",
+                  listed(untried), fmt::join(suggested, ",")));
 }
 
 void add_planted_bug_hint(JudgedRun& run, const TargetManifest& manifest) {
