@@ -69,6 +69,7 @@ Background::Background(const std::vector<std::string>& command, const fs::path& 
     dup2(nothing, 0);
     dup2(output, 1);
     dup2(output, 2);
+    closefrom(3);  // CTest leaves descriptors open, and mmdebstrap needs a free one below 10
     if (chdir(folder.c_str()) != 0) _exit(126);
     execvp(arguments[0], arguments.data());
     _exit(127);

@@ -53,12 +53,10 @@ TEST(PackageImage, judges_a_history) {
 TEST(PackageImage, the_command_for_a_mac_gives_a_shell_that_can_run_a_cluster) {
   if (!fs::exists(made_folder() / "packages")) GTEST_SKIP() << "NOT TESTED: there is no wheel";
   const ScratchFolder scratch;
-  if (run({"mmdebstrap", "--quiet", "--variant=essential", "--include=python3-pip", "bookworm",
-           "root.tar"},
-          scratch.path())
-          .exit_code != 0) {
-    GTEST_SKIP() << "NOT TESTED: no empty Debian";
-  }
+  const Result root =
+      run({"mmdebstrap", "--variant=essential", "--include=python3-pip", "bookworm", "root.tar"},
+          scratch.path());
+  if (root.exit_code != 0) GTEST_SKIP() << "NOT TESTED: no empty Debian\n" << root.output;
   FAULTRIG_NEED_ENGINE(engine);
   MUST_RUN(run(
       {"docker", "import", "--change=ENV PIP_BREAK_SYSTEM_PACKAGES=1", "root.tar", "python:3-slim"},
