@@ -16,6 +16,7 @@
 #include "experiment/progress_watch.hpp"
 #include "experiment/skipped_elements.hpp"
 #include "experiment/stopped_service.hpp"
+#include "experiment/stuck_locks.hpp"
 #include "experiment/suspicion.hpp"
 #include "experiment/unclear_effects.hpp"
 #include "harness/faults/fault_catalog.hpp"

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,7 +20,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t min_failed_updates = 10, min_refused_acquires = 20;
+constexpr std::size_t min_failed_updates = 10;
 constexpr int min_declined_cas = 6;
 constexpr int min_hung_updates = 6;  // each holds up a client, so a run has few of them
 constexpr Duration min_time_stuck = std::chrono::seconds(2);
@@ -359,45 +358,6 @@ void doubt_declined_transfers(std::span<const Operation> operations, const RunRe
             fmt::format("no transfer succeeded after {}, although the money was there for {} of "
                         "them; the last ended with {}",
                         seconds(from), declined, printable(last_declined->error.value_or(""))));
-}
-
-void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
-                       Verdict& verdict) {
-  if (!is_users_random_load(record) || record.plan.workload != "lock") return;
-  struct Lock {
-    std::set<Value> possible_holders;
-    bool was_granted = false;
-    Time free_since{}, last_refusal{};
-    std::size_t refusals = 0;  // since then
-  };
-  std::map<Value, Lock> locks;
-  for (const Operation& operation : operations) {
-    Lock& lock = locks[operation.key.value_or(Value())];
-    const std::string error = operation.error.value_or("");
-    const bool is_declined = is_lock_refusal(error);
-    if (operation.f == "acquire" && operation.outcome != Outcome::fail) {
-      lock.possible_holders.insert(operation.input);
-      lock.was_granted = lock.was_granted || operation.outcome == Outcome::ok;
-      lock.refusals = 0;
-    } else if (operation.f == "release" &&
-               (operation.outcome == Outcome::ok || denies_ownership(error))) {
-      if (lock.possible_holders.erase(operation.input) > 0) lock.free_since = operation.invoke_time;
-    } else if (is_declined && lock.possible_holders.empty()) {
-      ++lock.refusals;
-      lock.last_refusal = operation.invoke_time;
-    }
-  }
-  for (const auto& [key, lock] : locks) {
-    if (!lock.was_granted || lock.refusals < min_refused_acquires ||
-        lock.last_refusal - lock.free_since < min_time_stuck) {
-      continue;
-    }
-    return add_doubt(
-        verdict, {UnknownCause::undecided, possible_anomaly},
-        fmt::format("lock {} stayed taken after its release at {}: {} acquires were declined, and "
-                    "none succeeded",
-                    printable(key.to_string()), seconds(lock.free_since), lock.refusals));
-  }
 }
 
 }  // namespace faultrig

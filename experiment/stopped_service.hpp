@@ -36,11 +36,6 @@ void doubt_stuck_keys(std::span<const Operation> operations, const RunRecord& re
 void doubt_declined_transfers(std::span<const Operation> operations, const RunRecord& record,
                               Verdict& verdict);
 
-// Makes the verdict unknown if a lock was refused until the end, although every client had released
-// it.
-void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
-                       Verdict& verdict);
-
 // Makes the verdict unknown if the run ended with several failed compare-and-sets, although each
 // expected the last value written and no other update of its key was in flight.
 void doubt_declined_cas(std::span<const Operation> operations, const RunRecord& record,

@@ -7,6 +7,7 @@
 #include "checkers/invariants/fencing.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
 #include "checkers/strings.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/run/service.hpp"
 #include "workloads/final_operations.hpp"
@@ -22,7 +23,7 @@ constexpr std::int64_t first_probed_lock = 2'000'000;
 
 class LockLoad final : public Generator {
  public:
-  explicit LockLoad(int locks) : locks_(locks) {}
+  LockLoad(int locks, bool resends_releases) : locks_(locks), resends_releases_(resends_releases) {}
 
   Offer offer(const GeneratorContext& context) override {
     const Workers workers = context.free.clients();
@@ -46,6 +47,10 @@ class LockLoad final : public Generator {
     if (event.type == EventType::invoke || happened.worker < 0) return;
     const auto place = static_cast<std::size_t>(happened.worker);
     if (held_.size() <= place) held_.resize(place + 1);
+    // A holder whose release never left would otherwise block the lock for the rest of the run.
+    const bool is_unsent =
+        transport_failure_of(event.error.value_or("")) == TransportFailure::not_sent;
+    if (resends_releases_ && is_unsent) return;
     const bool may_hold =
         event.type == EventType::info || (event.f == "acquire" && event.type == EventType::ok);
     held_[place] = may_hold ? event.key : std::nullopt;
@@ -59,6 +64,7 @@ class LockLoad final : public Generator {
   }
 
   std::int64_t locks_;
+  bool resends_releases_;                   // off where a seed must reproduce its run
   std::vector<std::optional<Value>> held_;  // by worker: what it holds, or may hold
 };
 
@@ -121,13 +127,14 @@ Completion LockCodec::reply(const Invocation& invocation, const Value& body) con
 WorkloadMaker read_lock_workload(const RunPlan& plan) {
   const DeclaredOptions options = options_of_workload("lock", plan.workload_options);
   return [locks = options.small_integer("locks"), is_idempotent = options.boolean("idempotent"),
+          resends_releases = !traits_of(plan.backend).is_deterministic,
           settings = read_workload_settings(plan, {"acquire", "release"})] {
     Workload workload;
     workload.model = is_idempotent ? "idempotent-fenced-lock" : "fenced-lock";
     workload.codec = std::make_unique<LockCodec>();
     if (is_idempotent)
       workload.codec = std::make_unique<IdempotentReleases>(std::move(workload.codec));
-    workload.main = main_phase(settings, std::make_unique<LockLoad>(locks));
+    workload.main = main_phase(settings, std::make_unique<LockLoad>(locks, resends_releases));
     workload.final = fresh_locks(first_final_lock, settings.settle);
     workload.probe = fresh_locks(first_probed_lock, settings.settle);
     workload.checkers.push_back(make_linearizability_checker(workload.model));
