@@ -71,6 +71,9 @@ std::string advice_on_value(const Value& expected, const Value& read, bool is_ht
     return "That is the previous value. Check that the request replaces the value of a key that "
            "exists. If the system applies updates asynchronously, this is a real stale read.";
   }
+  if (read == Value(19) && expected == Value(18)) {
+    return "That is the value of the `cas` that was declined, so it took effect all the same.";
+  }
   if (expected.is_nil()) {
     return fmt::format(
         "Where there is no value, the response must be null or {}. After a delete, check that "

@@ -39,6 +39,7 @@ std::string_view name_of(Shape shape) {
       return "two held one lock";
     case Shape::wrong_order:
       return "elements in a wrong order";
+    case Shape::stale_token:
     case Shape::unexplained:
       return "impossible order";
   }

@@ -111,8 +111,8 @@ std::string likely_cause_of(Shape shape) {
     case Shape::lost_element:
       return lost_words;
     case Shape::failed_write:
-      return "This often comes from a timeout that is reported as a definite failure, although the "
-             "operation may still take effect.";
+      return "This often comes from a timeout that is reported as a definite failure, or from a "
+             "handler that goes on after it has rejected the request.";
     case Shape::double_cas:
       return "This often comes from a comparison and a write that are not one atomic step, or from "
              "a comparison with an outdated copy.";
@@ -126,6 +126,7 @@ std::string likely_cause_of(Shape shape) {
     case Shape::came_back:
     case Shape::overtaken:
     case Shape::wrong_order:
+    case Shape::stale_token:
     case Shape::unexplained:
       return "";
   }

@@ -104,7 +104,7 @@ class LockAnomalyFinder {
       holder = acquire;
       held_until = until;
     }
-    return {};
+    return is_fenced_lock(evidence_.model) ? find_stale_token() : Anomaly();
   }
 
  private:
@@ -131,6 +131,24 @@ class LockAnomalyFinder {
       if (owner.depth <= 1) owner.releases.add(operation);
       if (owner.depth > 0) --owner.depth;
     }
+  }
+
+  Anomaly find_stale_token() const {
+    const Operation* highest = nullptr;
+    for (const Operation* acquire : acquires_) {
+      if (!acquire->output.is_integer() || acquire->output == Value(0)) continue;
+      if (highest == nullptr || acquire->output > highest->output) highest = acquire;
+      // A holder that asks again may get its own token.
+      const bool is_repeat =
+          acquire->output == highest->output && owner_of(*acquire) == owner_of(*highest);
+      if (is_repeat || highest->completed_at > acquire->invoked_at) continue;
+      return anomaly_of(Shape::stale_token, "A lock's token did not increase",
+                        {outcome_sentence(*highest), outcome_sentence(*acquire),
+                         fmt::format("So token {} was granted after token {}.",
+                                     value_words(acquire->output), value_words(highest->output))},
+                        *acquire);
+    }
+    return {};
   }
 
   Anomaly describe_holders(const Operation& first, const Operation& second) const {

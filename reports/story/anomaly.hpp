@@ -33,6 +33,7 @@ enum class Shape {
   overtaken,        // a queue returned a later element before an earlier one
   held_by_two,      // two clients held a lock at once
   wrong_order,      // a list's elements are in an impossible order
+  stale_token,      // a lock's token was not higher than an earlier one
   unexplained,
 };
 

@@ -90,10 +90,12 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
   if (first.count > 1) chapter.steps.emplace_back("It happened " + occurrences(first) + ".");
   const auto last_fault =
       std::find_if(record.faults.rbegin(), record.faults.rend(), [&](const FaultRecord& fault) {
-        return fault.took_effect && fault.ended && *fault.ended < first.at - fault_aftermath &&
+        return fault.took_effect && fault.started <= first.at &&
                std::ranges::count(fault.targets, first.node) > 0;
       });
-  if (last_fault != record.faults.rend()) {
+  // A more recent one is listed among the active faults.
+  if (last_fault != record.faults.rend() &&
+      last_fault->ended.value_or(Time::max()) < first.at - fault_aftermath) {
     chapter.steps.emplace_back(fmt::format("The last earlier fault on {} was #{} {}.", first.node,
                                            last_fault->id, fault_clause(*last_fault)));
   }

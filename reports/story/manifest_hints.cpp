@@ -157,6 +157,30 @@ std::vector<std::string> nodes_that_only_fail(const Report& report) {
   return nodes;
 }
 
+// Whether keys were read as 0 or "" after an acknowledged update and before any fault, although
+// nobody wrote that. Typed servers store such a default for a missing field.
+bool reads_default_values(const Report& report) {
+  constexpr int min_defaults = 3;
+  const auto is_default = [](const Value& value) {
+    return value == Value(0) || value == Value("");
+  };
+  const std::vector<FaultRecord>& faults = report.record->faults;
+  std::map<std::optional<Value>, Time> updated;
+  int defaults = 0;
+  for (const Operation& one : report.operations) {
+    if (!faults.empty() && one.invoke_time >= faults.front().started) break;
+    if (one.f == "write" || one.f == "cas") {
+      const bool is_pair = one.input.is_list() && one.input.as_list().size() == 2;
+      if (is_default(is_pair ? one.input.as_list().back() : one.input)) return false;
+      if (one.outcome == Outcome::ok) updated.try_emplace(one.key, ended_at(one));
+    } else if (has_read_value(one) && is_default(one.output) && updated.contains(one.key) &&
+               updated.at(one.key) < one.invoke_time) {
+      ++defaults;
+    }
+  }
+  return defaults >= min_defaults;
+}
+
 bool repeats_one_item(std::span<const Operation> operations) {
   std::map<Value, int> counts;
   return std::ranges::any_of(operations, [&](const Operation& one) {
@@ -337,6 +361,10 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
         "No read from {} ever returned any data. Replication may never have started; check its "
         "addresses and credentials, and the nodes' logs.",
         listed(nodes));
+  }
+  if (is_about_reads && reads_default_values(report)) {
+    return "Without any fault, updated keys were read as 0 or as empty text. Either the system "
+           "loses values, or `client.write` or `client.cas` sends them in a field that it ignores.";
   }
   if (verdict.checker == "deleted" && ignores_deletes(report.operations)) {
     return "No delete ever removed a value. Either the system ignores them, or `client.delete` has "

@@ -274,7 +274,9 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
   const bool has_symptom =
       verdict.why == WhyUnknown{UnknownCause::no_success, "final read"} ||
       (verdict.why.cause == UnknownCause::undecided && !verdict.why.subject.empty());
-  if (has_symptom && strings::contains(advice_on_failures(report.operations), "--faults")) {
+  const bool is_lock = report.record->plan.workload == "lock";  // it declines many requests anyway
+  if (has_symptom &&
+      (is_lock || strings::contains(advice_on_failures(report.operations), "--faults"))) {
     chapter.suggestions.emplace_back("The node logs may show the cause.");
     return;
   }

@@ -360,7 +360,8 @@ std::string explain_by_ignored_amount(const InvalidRun& run) {
   const bool is_distinct = acknowledged + unknown < sum * 3 / 4;
   if (!is_distinct || run.recheck(operations) != Validity::valid) return "";
   return "there is no anomaly if every `add` adds one, whatever its amount; check the name of the "
-         "field or parameter that holds {delta} in `client.add`";
+         "field or parameter that holds {delta} in `client.add`, and that the read returns a sum, "
+         "not a count";
 }
 
 // An API may take cents and show dollars. Its balances then have fractions, but a constant total.
