@@ -4,8 +4,11 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
+#include <ranges>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "experiment/suspicion.hpp"
 #include "harness/client.hpp"
@@ -15,7 +18,29 @@
 namespace faultrig {
 namespace {
 
-// Follows the operations on one lock, in order of invocation.
+// Returns the operations in order of invocation, except that a delayed acquire comes after those
+// that got a lower token of its lock.
+std::vector<const Operation*> in_order_of_grants(std::span<const Operation> operations) {
+  std::multimap<Value, const Operation*> grants;  // by token
+  std::multimap<std::int64_t, const Operation*> ordered;
+  for (const Operation& one : operations) {
+    if (one.f == "acquire" && one.outcome == Outcome::ok) {
+      grants.emplace(one.output, &one);
+    } else {
+      ordered.emplace(one.invoked_at, &one);
+    }
+  }
+  std::map<std::optional<Value>, std::int64_t> positions;  // of each lock's previous grant
+  for (const auto& [token, grant] : grants) {
+    std::int64_t& position = positions[grant->key];
+    position = std::clamp(position, grant->invoked_at, grant->completed_at);
+    ordered.emplace(position, grant);
+  }
+  const auto values = std::views::values(ordered);
+  return {values.begin(), values.end()};
+}
+
+// Follows the operations on one lock, in that order.
 class WatchedLock {
  public:
   explicit WatchedLock(const RunRecord& record) : record_(record) {}
@@ -144,7 +169,8 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
   }
   std::map<Value, WatchedLock> locks;
   Time last_grant{};
-  for (const Operation& operation : operations) {
+  for (const Operation* next : in_order_of_grants(operations)) {
+    const Operation& operation = *next;
     if (operation.f == "acquire" && operation.outcome == Outcome::ok) {
       last_grant = operation.invoke_time;
     }

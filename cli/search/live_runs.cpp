@@ -2,12 +2,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <cstdio>
 #include <filesystem>
-#include <mutex>
-#include <thread>
+#include <memory>
 
 #include "campaign/ending.hpp"
 #include "campaign/search/live_search.hpp"
@@ -48,18 +47,17 @@ LiveSearch::Progress live_search_progress(milliseconds budget) {
   };
 }
 
-// Prints one line if the search outlasts its budget, since it may then be silent for minutes.
-// Destroying the thread cancels that.
-std::jthread announce_overtime(milliseconds budget) {
-  return std::jthread([budget](const std::stop_token& stop) {
-    constexpr std::chrono::seconds grace{10};
-    std::mutex mutex;
-    std::unique_lock lock(mutex);
-    std::condition_variable_any().wait_for(lock, stop, budget + grace, [] { return false; });
-    if (stop.stop_requested()) return;
-    std::fputs(on_terminal(stderr) ? "\r\033[K" : "", stderr);
-    std::fputs("the budget is used up; waiting for the last runs' verdicts, or for Ctrl-C\n",
-               stderr);
+// Returns `signals` with a side effect: when it is polled well after the budget has ended, it says
+// so once, since the search may then be silent for minutes.
+Cancellation announcing_overtime(const Cancellation& signals, milliseconds budget) {
+  constexpr std::chrono::seconds grace{10};
+  return Cancellation([signals, overtime = Cancellation().with_budget(budget + grace),
+                       is_announced = std::make_shared<std::atomic<bool>>(false)] {
+    if (overtime.is_requested() && !is_announced->exchange(true)) {
+      std::fputs(on_terminal(stderr) ? "\r\033[K" : "", stderr);
+      std::fputs("the budget has ended; waiting for the last verdicts, or for Ctrl-C\n", stderr);
+    }
+    return signals.reason();
   });
 }
 
@@ -113,7 +111,9 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
                                : runner->default_threads();
   const LiveSearch::Progress show = live_search_progress(budget);
   const Interruption interruption;
-  const Cancellation whole = interruption.cancellation().with_budget(budget);
+  const Cancellation signals = interruption.cancellation();
+  const Cancellation whole =
+      (flags.quiet ? signals : announcing_overtime(signals, budget)).with_budget(budget);
   LiveSearch live_search(
       *runner, variation, seeds, flags.until_anomaly,
       [&](const LiveSearchReport& report, const std::vector<std::string>& fresh) {
@@ -125,10 +125,7 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   // The last fifth of the budget is for findings that still have no small plan.
   live_search.prefer_shrinking_after(interruption.cancellation().with_budget(budget * 4 / 5));
   Tally tally;
-  ExitCode code = report_errors([&] {
-    const std::jthread notice = flags.quiet ? std::jthread() : announce_overtime(budget);
-    tally = live_search.explore({threads, whole});
-  });
+  ExitCode code = report_errors([&] { tally = live_search.explore({threads, whole}); });
   if (!flags.quiet && on_terminal(stderr)) fmt::print(stderr, "\r\033[K");
   if (const std::optional<Trial>& failed = live_search.failed_smoke_test()) {
     fmt::print("The search stopped because its first run, without faults, {}:\n\n{}",

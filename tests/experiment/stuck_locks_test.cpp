@@ -74,6 +74,19 @@ TEST_F(StuckLocks, need_a_second_release_after_a_restart) {
   EXPECT_FALSE(is_doubted());
 }
 
+TEST_F(StuckLocks, are_not_held_by_an_acquire_that_got_a_later_token) {
+  restart();
+  add("acquire", 4);
+  operations.back().output = 3;
+  operations.back().completed_at = 1'000;
+  refuse(5);
+  add("release", 3, Outcome::fail);
+  add("release", 1);
+  add("acquire", 2);
+  operations.back().output = 2;
+  EXPECT_TRUE(is_doubted());
+}
+
 TEST_F(StuckLocks, are_not_those_of_a_server_with_a_grace_period) {
   restart();
   refuse(30);
