@@ -61,7 +61,7 @@ std::string CountComparison::problem(std::int64_t count) const {
   return fmt::format(
       "The count rose by {0} after {0} adds that sum to {1}, so their amount seems to be ignored. "
       "Check the field that holds {{delta}} in `client.add`, or remove it if each request adds "
-      "one.",
+      "one. Also check that the read returns a sum, not a count.",
       count, sums_.back());
 }
 

@@ -13,6 +13,7 @@
 #include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/client.hpp"
+#include "harness/run/service.hpp"
 
 namespace faultrig {
 namespace {
@@ -36,6 +37,43 @@ Value first_number_in(const Value& row) {
 }
 
 using AddsByElement = std::map<Value, std::vector<const Operation*>>;
+
+// The status and the text of an HTTP response that was taken for neither a success nor a server
+// error, without the words that have digits; otherwise "".
+std::string form_of_response(const Operation& add) {
+  const std::string error = add.error.value_or("");
+  const int status = http_status_in(error);
+  if (status == 0 || status >= 500) return "";
+  std::string form = std::to_string(status);
+  for (const std::string_view word : strings::words(error, " \",:{}")) {
+    if (word.find_first_of("0123456789") == word.npos) form += word;
+  }
+  return form;
+}
+
+// The forms that most copies of accepted requests got, and that no new request got. Whatever their
+// words, they say that the request has taken effect.
+std::set<std::string> forms_of_replays(const AddsByElement& attempts) {
+  std::map<std::string, int> of_copies;
+  std::set<std::string> of_new_requests = {""};
+  int copies = 0;
+  for (const auto& [element, adds] : attempts) {
+    const Operation& first = *adds.front();
+    // An unknown outcome has no time, so any attempt soon after it may have overtaken it.
+    const Time answered =
+        first.complete_time.value_or(first.invoke_time + std::chrono::milliseconds(50));
+    if (adds.size() > 1 && adds[1]->invoke_time < answered) continue;
+    of_new_requests.insert(form_of_response(first));
+    if (adds.size() == 1 || first.outcome != Outcome::ok) continue;
+    ++copies;
+    ++of_copies[form_of_response(*adds[1])];
+  }
+  std::set<std::string> forms;
+  for (const auto& [form, count] : of_copies) {
+    if (2 * count > copies && !of_new_requests.contains(form)) forms.insert(form);
+  }
+  return forms;
+}
 
 // The rows of `read` that no client sent, less those that `first_read` had already.
 std::multiset<Value> new_foreign_rows_in(const Operation& read, const Operation& first_read,
@@ -111,17 +149,24 @@ void doubt_unclear_effects(std::span<const Operation> operations, const RunRecor
   if (reads.empty() || !record.recovered || record.interrupted) return;
   const Operation& last_read = *reads.back();
   const std::set<Value> rows(last_read.output.as_list().begin(), last_read.output.as_list().end());
+  const std::set<std::string> replays = forms_of_replays(attempts);
   for (const auto& [element, adds] : attempts) {
     const Operation& last = *adds.back();
-    if (adds.size() == 1 || rows.contains(element) || !is_declined_as_done(last) ||
+    const bool claims_effect =
+        is_declined_as_done(last) || replays.contains(form_of_response(last));
+    if (adds.size() == 1 || rows.contains(element) || !claims_effect ||
         last.invoke_time + std::chrono::seconds(2) > last_read.invoke_time) {
       continue;
     }
-    return add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
-                     fmt::format("the last read lacks request {}, but its retry was declined as a "
-                                 "duplicate ({}); if that status confirms a request, list it in "
-                                 "`client.done`",
-                                 element.to_string(), printable(last.error.value_or(""))));
+    const std::string error = last.error.value_or("");
+    return add_doubt(
+        verdict, {UnknownCause::undecided, possible_anomaly},
+        fmt::format(
+            "the last read lacks request {}, but its retry was declined as a duplicate ({}); {}",
+            element.to_string(), printable(error_for_users(error)),
+            http_status_in(error) / 100 == 2
+                ? "if that response confirms a request, `client.add_answer` must accept it too"
+                : "if that status confirms a request, list it in `client.done`"));
   }
   doubt_foreign_rows(reads, attempts, verdict);
 }

@@ -217,7 +217,7 @@ class OneCounter {
           range.least == range.greatest
               ? fmt::format("only {} is possible", range.least)
               : fmt::format("{} to {} is possible", range.least, range.greatest);
-      return Told(fmt::format("a read of {} shows {}, {}: {}", who_answered(read),
+      return Told(fmt::format("a read of {} shows {}, but {}: {}", who_answered(read),
                               read.output.to_string(), possible, sums_of(range)),
                   with_certain(read, range));
     });

@@ -102,7 +102,7 @@ Sentence read_step(const Operation& read, const std::string& element,
                       count == 0   ? fmt::format("{} {}", missing, element)
                       : count == 1 ? fmt::format("showed {}", element)
                       : count == 2 ? fmt::format("showed {} twice", element)
-                                   : fmt::format("showed {} {} times", element, count)),
+                                   : fmt::format("showed {1} copies of {0}", element, count)),
           {read.invoked_at}};
 }
 

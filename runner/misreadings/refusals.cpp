@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -27,23 +28,43 @@ bool names_sign_of_success(const InvalidRun& run, const std::string& f) {
   return is_update_kind(f) && f != "acquire" && run.client().has(f + "_answer");
 }
 
-// The indexes of the operations that repeat an earlier request.
-std::set<std::size_t> retries_in(const InvalidRun& run) {
+enum class Repeat {
+  overtaken,  // the first attempt, but another was sent before its response came
+  retry,
+  copy,  // of a request that had been accepted
+};
+using Repeats = std::map<std::size_t, Repeat>;  // by the index of the operation
+
+// The operations that the server may have seen as a repeated request.
+Repeats retries_in(const InvalidRun& run) {
   const std::string& workload = run.record().plan.workload;
   if (workload != "exactly_once" && workload != "delivery") return {};
   const std::vector<Operation> operations = run.copy_of_operations();
-  std::set<Value> sent;
-  std::set<std::size_t> retries;
+  std::map<Value, std::size_t> first_attempts;
+  Repeats repeats;
   for (std::size_t index = 0; index < operations.size(); ++index) {
     const Operation& add = operations[index];
-    if (add.f == "add" && !sent.insert(add.input).second) retries.insert(index);
+    if (add.f != "add") continue;
+    const auto [entry, is_first] = first_attempts.try_emplace(add.input, index);
+    if (is_first) continue;
+    const Operation& first = operations[entry->second];
+    const bool overlaps = add.invoked_at < first.completed_at;
+    if (overlaps) repeats[entry->second] = Repeat::overtaken;
+    repeats[index] = first.outcome == Outcome::ok && !overlaps ? Repeat::copy : Repeat::retry;
   }
-  return retries;
+  return repeats;
 }
 
 // What only retries are told, such as "duplicate", promises that the request has taken effect.
-bool are_all_retries(const ResponseGroup& group, const std::set<std::size_t>& retries) {
-  return std::ranges::all_of(group, [&](const auto* one) { return retries.contains(one->index); });
+// Simultaneous requests may also be told to wait, but a copy of an accepted one is not.
+bool are_all_retries(const ResponseGroup& group, const Repeats& retries) {
+  std::set<Repeat> kinds;
+  for (const SuccessResponse* response : group) {
+    const auto repeat = retries.find(response->index);
+    if (repeat == retries.end()) return false;
+    kinds.insert(repeat->second);
+  }
+  return kinds.contains(Repeat::copy) || !kinds.contains(Repeat::overtaken);
 }
 
 bool promises_work(const SuccessResponse& response) {
@@ -245,7 +266,7 @@ std::optional<std::set<std::string>> usual_marks_of_reads(const InvalidRun& run)
 
 // Some responses to one kind of update share a word or a flag that the others lack.
 std::string explain_by_refusals(const InvalidRun& run) {
-  const std::set<std::size_t> retries = retries_in(run);
+  const Repeats retries = retries_in(run);
   std::vector<ResponseGroup> groups;
   std::set<ResponseGroup> known;
   for (const auto& [f, responses] : run.responses()) {
@@ -289,7 +310,7 @@ std::string explain_by_refusals(const InvalidRun& run) {
 
 // Unlike a refusal, an error can hit any kind of request, and leaves its outcome unknown.
 std::string explain_by_error_codes(const InvalidRun& run) {
-  const std::set<std::size_t> retries = retries_in(run);
+  const Repeats retries = retries_in(run);
   ResponseGroup errors;
   for (const auto& [f, responses] : run.responses()) {
     for (const ResponseGroup& group : unusual_statuses(responses, run)) {
