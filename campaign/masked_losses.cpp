@@ -25,6 +25,7 @@ constexpr int max_runs_with_late_dequeues = 3;  // each repeats the faults of an
 // The kinds of control run. Each completes the words "a control run".
 constexpr std::string_view no_faults_kind = "without faults";
 constexpr std::string_view lost_replies_kind = "with only lost replies";
+constexpr std::string_view reply_bursts_kind = "with short bursts of lost replies";
 constexpr std::string_view late_dequeues_kind = "that dequeues only after healing";
 
 struct LossControl {
@@ -57,6 +58,22 @@ bool has_unaccounted_elements(const History& history) {
   return missing.size() >= min_unknown_outcomes;
 }
 
+// Replaces the plan's only fault by many short ones. A connection that hangs can hold a lock and
+// stall all others; here it is soon freed, and the clients wait for that.
+RunPlan in_short_bursts(RunPlan plan) {
+  constexpr std::int64_t burst_ms = 150, period_ms = 250;
+  Options step = plan.fault_script.front();
+  step.set("for_ms", burst_ms);
+  plan.fault_script.clear();
+  const std::int64_t end_ms = plan.duration.count();
+  for (std::int64_t at_ms = end_ms / 4; at_ms + burst_ms < end_ms; at_ms += period_ms) {
+    step.set("at_ms", at_ms);
+    plan.fault_script.push_back(step);
+  }
+  plan.timeout = std::max<std::chrono::milliseconds>(plan.timeout, std::chrono::seconds(5));
+  return plan;
+}
+
 std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& plain,
                                            const Value::List& links) {
   RunPlan plan = plain;
@@ -76,6 +93,7 @@ std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& pl
     step.set("at_ms", plan.duration.count() / 4);
     step.set("for_ms", plan.duration.count() * 3 / 4);
     controls.push_back({lost_replies_kind, plan});
+    controls.push_back({reply_bursts_kind, in_short_bursts(plan)});
   }
   if (plain.workload == "queue" && plain.keep_last.count() == 0 &&
       plain.workload_options.boolean("drain", true) &&
@@ -134,9 +152,12 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
   const std::string updates =
       counted(unknown, plan.workload == "queue" ? "dequeue" : "update") + " with unknown outcomes";
   MaskedLosses warning;
+  bool is_last_control_masked = false;
   for (const auto& [kind, control, max_runs] : loss_controls_for(trial, plain, links)) {
+    if (kind == reply_bursts_kind && !is_last_control_masked) continue;
     if (!take_turn(plan.workload, kind, max_runs)) continue;
     Trial run = make(control, kind);
+    is_last_control_masked = unknown_anonymous_updates(run.result) >= min_unknown_outcomes;
     if (run.result.validity == Validity::invalid) {
       const Finding finding = run.result.findings.front();
       const std::string doubt =

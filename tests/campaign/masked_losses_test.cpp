@@ -39,5 +39,31 @@ TEST(MaskedLossControls, only_a_finished_control_run_removes_the_doubt) {
   EXPECT_TRUE(check_with_control(failed).reason.ends_with("not finish: disk full"));
 }
 
+TEST(MaskedLossControls, short_bursts_follow_if_lost_replies_leave_outcomes_unknown) {
+  Trial trial{.request = {}};
+  trial.run.record.plan.workload = trial.result.workload = "bank";
+  trial.run.record.plan.faults = {"link"};
+  trial.run.record.faults.emplace_back();
+  trial.result.validity = Validity::valid;
+  trial.result.operations["transfer"].ok = 100;
+  trial.result.operations["transfer"].info = 5;
+  RunPlan plain = trial.run.record.plan;
+  plain.duration = std::chrono::seconds(30);
+  plain.fault_script.emplace_back("", "nemesis.script").set("fault", "link-cut");
+  const auto faults_of_controls = [&](std::uint64_t unknown) {
+    Trial control = trial;
+    control.result.operations["transfer"].info = unknown;
+    std::vector<std::size_t> counts;
+    MaskedLossControls().check(trial, plain, {Value("api -> db")},
+                               [&](const RunPlan& plan, std::string_view) {
+                                 counts.push_back(plan.fault_script.size());
+                                 return control;
+                               });
+    return counts;
+  };
+  EXPECT_EQ(faults_of_controls(0), (std::vector<std::size_t>{0, 1}));
+  EXPECT_EQ(faults_of_controls(40), (std::vector<std::size_t>{0, 1, 24}));
+}
+
 }  // namespace
 }  // namespace faultrig
