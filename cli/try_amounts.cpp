@@ -39,6 +39,7 @@ void CountComparison::on_event(const Event& event) {
   if (event.f == "read" || !event.value.is_integer()) return;
   const std::int64_t delta = event.value.as_integer();
   if (event.type == EventType::invoke) max_count_ += std::max<std::int64_t>(delta, 0);
+  if (event.type == EventType::invoke) min_count_ += std::min<std::int64_t>(delta, 0);
   if (event.type == EventType::ok) sums_.push_back(sums_.back() + delta);
 }
 
@@ -56,6 +57,12 @@ std::string CountComparison::problem(std::int64_t count) const {
         "The count rose by {}, although at most {} was added. Check that {{delta}} is sent as a "
         "number, and that `client.answer` names the count.",
         count, max_count_);
+  }
+  if (count < min_count_) {
+    return fmt::format(
+        "The count changed by {}, which the adds do not explain. If it became null, check the "
+        "field that holds {{delta}} in `client.add`.",
+        count);
   }
   if (!counts_requests(count)) return "";
   return fmt::format(

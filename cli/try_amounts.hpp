@@ -38,13 +38,13 @@ class CountComparison {
   bool is_too_high(std::int64_t count) const { return count > max_count_; }
   // Returns whether both a lag and ignored amounts explain the count, so a later read must decide.
   bool is_ambiguous(std::int64_t count) const;
-  // Returns advice if the count is too high or only counts the requests, and otherwise "".
+  // Returns advice if the count is out of bounds or only counts the requests, and otherwise "".
   std::string problem(std::int64_t count) const;
 
  private:
   bool counts_requests(std::int64_t count) const;
 
-  std::int64_t max_count_ = 0;
+  std::int64_t min_count_ = 0, max_count_ = 0;
   std::vector<std::int64_t> sums_ = {0};  // after each acknowledged add
 };
 

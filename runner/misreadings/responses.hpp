@@ -104,6 +104,9 @@ std::string explain_by_reported_count(const InvalidRun& run);
 // Returns advice if a counter's anomaly disappears when every add counts as 1, whatever its delta,
 // and otherwise "".
 std::string explain_by_ignored_amount(const InvalidRun& run);
+// Returns advice if a counter was a number until the first add and null from then on, and otherwise
+// "".
+std::string explain_by_null_count(const InvalidRun& run);
 // Returns advice if a bank's balances have fractions but keep their total, and otherwise "".
 std::string explain_by_fractions(const InvalidRun& run);
 // Returns advice if a counter's amounts are sent as strings and its count is far too high, and

@@ -364,6 +364,28 @@ std::string explain_by_ignored_amount(const InvalidRun& run) {
          "not a count";
 }
 
+// In SQL, adding a missing amount gives NULL. In JavaScript it gives NaN, whose JSON is null.
+std::string explain_by_null_count(const InvalidRun& run) {
+  if (run.record().plan.workload != "counter" || !run.responses().contains("read") ||
+      !run.responses().contains("add")) {
+    return "";
+  }
+  const std::string field = run.client().text("read_answer", run.client().text("answer", ""));
+  const Operation& first_add = run.operation_of(run.responses().at("add").front());
+  bool had_count = false, is_null = false;
+  for (const SuccessResponse& read : run.responses().at("read")) {
+    if (!run.precedes_faults(read)) continue;
+    const auto count = read.fields.find(field);
+    is_null = count != read.fields.end() ? count->second.is_nil()
+                                         : strings::trim(read.text).ends_with("null");
+    if (!is_null && run.operation_of(read).invoked_at > first_add.completed_at) return "";
+    had_count = had_count || !is_null;
+  }
+  if (!had_count || !is_null) return "";
+  return "the count became null with the first `add`, as it does if the server finds no amount; "
+         "check the name of the field or parameter that holds {delta} in `client.add`";
+}
+
 // An API may take cents and show dollars. Its balances then have fractions, but a constant total.
 std::string explain_by_fractions(const InvalidRun& run) {
   if (run.record().plan.workload != "bank" || !run.responses().contains("read")) return "";
