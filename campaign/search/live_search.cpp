@@ -231,6 +231,7 @@ RunRole LiveSearch::inspect(std::size_t, Trial& trial) {
   const bool is_probe = phase_ == Phase::probing || is_sync_test;
   if (is_probe && result.validity != Validity::invalid) return RunRole::probe;
   const bool is_attempt = findings_.is_attempt(trial.request.seed);
+  count_faults(trial);
   if (!is_attempt) note_coverage(trial);
   std::ranges::move(findings_.add(trial), std::back_inserter(unannounced_));
   return is_attempt ? RunRole::repeat : RunRole::variant;
@@ -255,6 +256,7 @@ void LiveSearch::excuse_missing_cas(RunResult& result) {
 void LiveSearch::inspect_control(const Trial& trial) {
   const std::lock_guard lock(mutex_);
   times_["control runs"] += trial.elapsed;
+  count_faults(trial);
   std::ranges::move(findings_.add_control(trial), std::back_inserter(unannounced_));
 }
 
@@ -279,6 +281,14 @@ void LiveSearch::announce(const Tally& tally) {
   announced_ = findings_.examples();
 }
 
+void LiveSearch::count_faults(const Trial& trial) {
+  for (const FaultRecord& fault : trial.run.record.faults) {
+    FaultCount& count = faults_[fault.kind];
+    ++count.injected;
+    if (fault.took_effect) ++count.effective;
+  }
+}
+
 void LiveSearch::note_coverage(const Trial& trial) {
   const RunResult& result = trial.result;
   membership_ = std::max(membership_, membership_outcome(trial.run.record));
@@ -293,11 +303,6 @@ void LiveSearch::note_coverage(const Trial& trial) {
     const std::string why =
         result.environment_error.empty() ? result.reason() : result.environment_error;
     ++unknowns_.try_emplace(result.why(), Group{0, trial, why}).first->second.runs;
-  }
-  for (const FaultRecord& fault : trial.run.record.faults) {
-    FaultCount& count = faults_[fault.kind];
-    ++count.injected;
-    if (fault.took_effect) ++count.effective;
   }
   std::set<std::string> counted;
   for (const std::string& warning : trial.run.record.warnings) {

@@ -110,6 +110,7 @@ class LiveSearch final : public Strategy {
   bool is_known_symptom(const std::string& symptom) const;
   // Records for the report what the run exercised, its warnings, and why it was unknown if it was.
   void note_coverage(const Trial& trial);
+  void count_faults(const Trial& trial);
   // Turns off fast clocks, or else stalls, for later runs. Requires an unconfirmed finding.
   void avoid_instrument_of(const Trial& trial);
   // Calls `progress_` with the current report and the names of the new findings.
