@@ -385,6 +385,7 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
     note_explained(findings.front(), found.reason, trial);
     return {};
   }
+  trial.proved_by_control = found.reason;
   const std::lock_guard lock(mutex_);
   for (const Finding& finding : findings) confirm(finding);
   return {std::move(*found.control)};
@@ -412,6 +413,7 @@ std::vector<Trial> ControlRuns::review_page_size(Trial& trial, const std::string
       if (verdict.checker == check) verdict.reasons = {reason};
     }
   }
+  trial.proved_by_control = reason;
   const std::lock_guard lock(mutex_);
   for (const Finding& finding : control->result.findings) confirm(finding);
   return {std::move(*control)};

@@ -180,7 +180,8 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
     }
     const Verdict* const suspicion = suspicion_in(run.result.verdicts);
     if (kind == no_faults_kind && suspicion != nullptr && is_undecided_check(*suspicion)) {
-      return {fmt::format("a control run {} may have shown a bug: {}", kind, run.result.reason()),
+      return {fmt::format("a control run {} points to a bug or a setup mistake: {}", kind,
+                          run.result.reason()),
               std::string(checks::activity)};
     }
     if (std::ranges::any_of(run.result.verdicts, is_undecided_check)) {

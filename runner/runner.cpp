@@ -26,6 +26,9 @@ Trial Runner::present(const Trial& trial) {
   // A control run is already stored, but has not been printed.
   present_folder(trial, read_file(trial.folder / "story.txt"),
                  std::filesystem::path(output_.runs_folder) / "latest");
+  fmt::print("\nreport  {} show {}\n", shell_word(output_.program),
+             shell_word(trial.folder.string()));
+  std::fflush(stdout);
   return trial;
 }
 
@@ -100,6 +103,12 @@ Trial InProcessRunner::run(const RunRequest& request, const Cancellation& cancel
     return trial;
   }
   if (request.before_report) request.before_report(trial);
+  if (!trial.proved_by_control.empty()) {
+    trial.result.exit_code = report_run(trial.run, *folder, {.is_silent = true});
+    fmt::print("{}: {}\n", visible_line(trial.folder.string()), trial.proved_by_control);
+    std::fflush(stdout);
+    return trial;
+  }
   trial.result.exit_code = report_run(trial.run, *folder, output_);
   if (output_.ladder) say_ladder(trial.run.history, experiment_.workload().model, record.plan);
   return trial;

@@ -70,6 +70,9 @@ struct Trial {
   std::vector<Finding> unconfirmed = {};      // findings that control runs removed from `result`
   bool had_known_symptom = false;             // `is_known_symptom` cancelled it
   Duration elapsed{};                         // in real time; only known for a child process
+  // Says what a control run proved that this run could not. If set, it is printed in place of this
+  // run's report, so that the only verdict on the terminal is the final one.
+  std::string proved_by_control = {};
 };
 
 class Runner {

@@ -5,6 +5,8 @@ faults=(--faults kill-one --duration 3s --rate 100 --seed 1 --set nemesis.first_
   --set nemesis.interval_ms=60000)
 expect_exit 1 faultrig run ./target.toml "${faults[@]}" --set target.mode=loses
 expect_output 'control run without faults showed .counter.*INVALID: counter'
+expect_output 'faultrig show [^ ]*/controls/'
+expect_no_output UNKNOWN
 expect_output 'see controls/0001'
 expect_exit 0 faultrig run ./target.toml "${faults[@]}"
 grep -q '"validity": *"valid"' runs/latest/controls/latest/verdict.json

@@ -17,7 +17,7 @@ expect_output 'next is a control run that dequeues only'
 expect_exit 2 "${run[@]}" "${queue[@]}" --set target.mode=drops-replies --set target.folder=capped
 expect_output 'size limit or an expiry time'
 expect_exit 2 "${run[@]}" "${queue[@]}" --set target.mode=always-drops
-expect_output 'without faults may have shown a bug'
+expect_output 'without faults points to a bug or a setup mistake'
 expect_exit 0 "${run[@]}" "${bank[@]}"
 expect_exit 1 "${run[@]}" "${bank[@]}" --set target.mode=swallows
 expect_exit 2 "${run[@]}" --set workload.dequeue_weight=0 --set target.folder=shm
