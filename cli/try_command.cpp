@@ -267,6 +267,12 @@ class Tryout final : public RunObserver {
       return ExitCode::valid;
     }
     fmt::print("{}\n", visible(clients_->secrets.masked(problem)));
+    if (node_with_server_error_) {
+      const std::string logged = last_logged_error(record.folder, *node_with_server_error_);
+      if (!logged.empty() && problem.find(logged) == problem.npos) {
+        fmt::print("The node logged: {}\n", clients_->secrets.masked(logged));
+      }
+    }
     for (const std::string& warning : record.warnings) {
       fmt::print("Warning: {}.\n", visible_line(clients_->secrets.masked(warning)));
     }
@@ -345,6 +351,7 @@ class Tryout final : public RunObserver {
     // A server that answers reads may still be preparing for writes.
     // A rejected value is smaller the second time, if an offset was added to it.
     const auto status = http_status_in(event.error.value_or(""));
+    node_with_server_error_ = status / 100 == 5 ? std::optional(event.node) : std::nullopt;
     const bool may_repeat =
         !steps_.empty() && event.f == "write" &&
         (status >= 500 || (write_errors_ == 0 && (status == 400 || status == 422)));
@@ -475,9 +482,10 @@ class Tryout final : public RunObserver {
   bool has_success_ = false, is_done_ = false;
   std::string problem_;
   int write_errors_ = 0;
-  std::vector<std::string> silent_;    // other nodes that did not serve their request
-  bool has_value_ = false;             // in the last read on the first node
-  std::vector<std::string> separate_;  // other nodes whose read lacked that value
+  std::optional<NodeName> node_with_server_error_;  // if the last response had a 5xx status
+  std::vector<std::string> silent_;                 // other nodes that did not serve their request
+  bool has_value_ = false;                          // in the last read on the first node
+  std::vector<std::string> separate_;               // other nodes whose read lacked that value
 };
 
 class TappedCodec final : public ForwardingCodec {

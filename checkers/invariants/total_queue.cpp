@@ -282,7 +282,7 @@ class OneQueue {
                       enqueue.input.to_string())
                 : fmt::format(
                       "{} acknowledged values were not dequeued before the queue was found empty, "
-                      "{} among them, and only {} can have taken one, so {} or more were lost",
+                      "for example {}, and only {} can have taken one, so {} or more were lost",
                       missing_.size(), enqueue.input.to_string(),
                       count_of(takers_, "dequeue") + " of unknown outcome", lost);
         return Told(

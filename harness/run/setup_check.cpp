@@ -72,17 +72,6 @@ FailureKind kind_of_failure(const Event& event) {
   return is_unreadable_response(error) ? FailureKind::unreadable : FailureKind::rejected;
 }
 
-// Empty if the end of the log names no error.
-std::string last_logged_error(const RunFolder& folder, const NodeName& node) {
-  constexpr std::size_t max_lines = 60;
-  const std::vector<std::string> lines =
-      last_lines(folder.file(fmt::format("nodes/{}/log.txt", node)), max_lines);
-  const auto line = std::ranges::find_if(lines.rbegin(), lines.rend(), [](const std::string& one) {
-    return strings::contains_any(one, {"rror:", "ERROR", "Exception", "onnection refused"});
-  });
-  return line == lines.rend() ? "" : printable(*line);
-}
-
 bool sends_credentials(const Options& client) {
   return std::ranges::any_of(client.entries(), [](const auto& entry) {
     return entry.first.ends_with("headers") &&
@@ -94,6 +83,16 @@ bool sends_credentials(const Options& client) {
 bool is_clear_mistake(const Event& event) { return kind_of_failure(event) >= FailureKind::refused; }
 
 }  // namespace
+
+std::string last_logged_error(const std::filesystem::path& run_folder, const NodeName& node) {
+  constexpr std::size_t max_lines = 60;
+  const std::vector<std::string> lines =
+      last_lines(run_folder / "nodes" / node / "log.txt", max_lines);
+  const auto line = std::ranges::find_if(lines.rbegin(), lines.rend(), [](const std::string& one) {
+    return strings::contains_any(one, {"rror:", "ERROR", "Exception", "onnection refused"});
+  });
+  return line == lines.rend() ? "" : printable(*line);
+}
 
 bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest) {
   if (!behind_stdio(manifest.command).empty()) return false;
@@ -441,7 +440,8 @@ void SetupCheck::conclude(RunRecord& record) {
 // Only once, since faults cause errors too.
 void SetupCheck::note_worker_errors() {
   if (std::exchange(has_read_logs_, true) || !awaits_read_back() || folder_ == nullptr) return;
-  for (Worker& worker : workers_) worker.logged_error = last_logged_error(*folder_, worker.name);
+  for (Worker& worker : workers_)
+    worker.logged_error = last_logged_error(folder_->path(), worker.name);
 }
 
 void SetupCheck::reject_request(const Rejections& rejections) {
@@ -458,7 +458,7 @@ void SetupCheck::reject_request(const Rejections& rejections) {
     advice.replace(at, general_key.size(), fmt::format("client.{}_answer", last.f));
   }
   if (folder_ != nullptr && http_status_in(error) / 100 == 5) {
-    const std::string logged = last_logged_error(*folder_, last.node);
+    const std::string logged = last_logged_error(folder_->path(), last.node);
     if (!logged.empty()) advice += fmt::format(" The node logged: {}.", logged);
   }
   if (!is_evident(kinds_.at(last.f))) {

@@ -9,6 +9,7 @@
 // Cost: a map lookup for each event, and a pass over each read until one shows a write.
 #pragma once
 
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
@@ -31,6 +32,9 @@ bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest);
 
 // Returns advice on what to change in the manifest if every `operation` fails with this error.
 std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http);
+
+// Returns the last line near the end of the node's log that names an error, or "".
+std::string last_logged_error(const std::filesystem::path& run_folder, const NodeName& node);
 
 // How long random faults wait for a setup that has neither passed nor failed.
 Duration max_setup_wait(const RunPlan& plan);

@@ -113,6 +113,14 @@ void explain_counter_drift(const Finding& finding, const Report& report, Chapter
   chapter.are_faults_earlier = true;
 }
 
+// Without this, a count that is relative to the initial one looks like the system's own response.
+void explain_initial_count(const RunRecord& record, Chapter& chapter) {
+  for (const std::string& warning : record.warnings) {
+    if (warning.starts_with("the counter began at "))
+      chapter.steps.emplace_back(capital(warning) + ".");
+  }
+}
+
 // What took an element away from some nodes: a deletion names none, so it is no part of the proof.
 void explain_deletions(const Finding& finding, const Report& report, Chapter& chapter) {
   const auto added = std::ranges::find(finding.operations, std::string("add"), &Operation::f);
@@ -149,13 +157,22 @@ std::string disagreement_headline(const Finding& finding) {
                      shown(finding.versions, longest));
 }
 
+// Whether dequeues with unknown outcomes may have taken some of the missing elements.
+bool are_losses_a_lower_bound(const Verdict& verdict) {
+  return std::ranges::any_of(verdict.statistics, [](const auto& statistic) {
+    return statistic.first == "possibly taken" && statistic.second != "0";
+  });
+}
+
 std::string loss_headline(const Verdict& verdict, std::uint64_t lost) {
+  const char* const bound = are_losses_a_lower_bound(verdict) ? "At least " : "";
   for (const auto& [name, figure] : verdict.statistics) {
     if (name != "acknowledged") continue;
-    return fmt::format("{} of {} acknowledged elements are lost", lost, figure);
+    return fmt::format("{}{} of {} acknowledged elements are lost", bound, lost, figure);
   }
   const bool has_keys = verdict.checker == "durability" || verdict.checker == "deleted";
-  return fmt::format("{} acknowledged {} are lost", lost, has_keys ? "writes" : "elements");
+  return fmt::format("{}{} acknowledged {} are lost", bound, lost,
+                     has_keys ? "writes" : "elements");
 }
 
 // Empty where the first step says it.
@@ -185,7 +202,7 @@ std::string counts_in_all(const BrokenProperties& evidence) {
   return listed(counts);
 }
 
-Sentence why_certain(const BrokenProperties& evidence) {
+Sentence why_certain(const Verdict& verdict, const BrokenProperties& evidence) {
   const auto& [property, count] = evidence.counts.front();
   if (property == "limit") {
     return {"All requests of the main phase count, including those made during faults."};
@@ -196,6 +213,12 @@ Sentence why_certain(const BrokenProperties& evidence) {
            counts_in_all(evidence) + ".";
   }
   if (evidence.counts.size() == 1 && property == "lost") {
+    if (are_losses_a_lower_bound(verdict)) {
+      return {
+          "More elements are missing than the dequeues with unknown outcomes can have taken. "
+          "The history does not show which of them were lost.",
+          indices_of(evidence.findings.front().operations), lost_marks};
+    }
     return {
         fmt::format("No client removed {}, so {} must be present at the end, whatever the order of "
                     "the other operations.",
@@ -343,7 +366,7 @@ void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
       if (finding.property == "disagreement") explain_deletions(finding, report, chapter);
     }
   }
-  chapter.why_invalid = {why_certain(evidence)};
+  chapter.why_invalid = {why_certain(verdict, evidence)};
   if (evidence.reads_are_projected && evidence.stands_alone_for.empty()) {
     chapter.why_invalid.emplace_back("Read results show only the relevant element.");
   }
@@ -351,8 +374,13 @@ void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
     chapter.faults = active_faults(*report.record, first.operations,
                                    period_of_loss(evidence, report.operations));
     if (first.property == "out of bounds") explain_counter_drift(first, report, chapter);
+    explain_initial_count(*report.record, chapter);
     if (verdict.checker == "unique-ids" && first.operations.size() > 1) {
       const auto pair = std::span(first.operations).first(2);  // later copies prove nothing more
+      chapter.steps.emplace_back(fmt::format(
+          "{} returned it at {}, and {} at {}.", pair.front().node, seconds(ended_at(pair.front())),
+          pair.front().node == pair.back().node ? "again" : pair.back().node,
+          seconds(ended_at(pair.back()))));
       chapter.faults = active_faults(
           *report.record, pair, SuspectPeriod{pair.front().invoke_time, ended_at(pair.back())});
     }

@@ -97,6 +97,30 @@ invalid
   EXPECT_EQ(text.substr(0, expected.size()), expected);
 }
 
+TEST(PropertiesStoryOfARun, says_when_the_number_of_losses_is_a_lower_bound) {
+  StaleRun run;
+  run.operations = {make_operation(0, "enqueue", 1, 1, Outcome::ok, 1.0, 1.1, "n1"),
+                    make_operation(0, "enqueue", 2, 2, Outcome::ok, 1.2, 1.3, "n1"),
+                    make_operation(0, "enqueue", 3, 3, Outcome::ok, 1.4, 1.5, "n1"),
+                    make_operation(1, "dequeue", {}, {}, Outcome::info, 2.0, 2.1, "n1"),
+                    make_operation(2, "dequeue", {}, {}, Outcome::ok, 4.5, 4.6, "n1")};
+  number_events(run.operations);
+  run.verdicts = {make_invariant_checker("total-queue")->check(history_of(run.operations), {})};
+  const std::string text = story(run.report());
+  EXPECT_NE(text.find("At least 2 "), text.npos) << text;
+  EXPECT_EQ(text.find("No client removed"), text.npos) << text;
+}
+
+TEST(PropertiesStoryOfARun, says_when_each_copy_of_an_id_was_issued) {
+  StaleRun run;
+  run.operations = {make_operation(0, "generate", {}, 7, Outcome::ok, 1.0, 1.1, "n1"),
+                    make_operation(0, "generate", {}, 7, Outcome::ok, 5.0, 5.1, "n2")};
+  number_events(run.operations);
+  run.verdicts = {make_invariant_checker("unique-ids")->check(history_of(run.operations), {})};
+  const std::string text = story(run.report());
+  EXPECT_NE(text.find("n1 returned it at 1.100 s, and n2 at 5.100 s."), text.npos) << text;
+}
+
 // Elements that were lost together are told by what they share, not one by one.
 TEST(PropertiesStoryOfARun, tells_what_lost_elements_have_in_common) {
   StaleRun run;
