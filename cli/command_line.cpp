@@ -315,7 +315,9 @@ void refuse_unknown_command(const CLI::App& app, const std::string& word) {
     commands.push_back(command->get_name());
   }
   if (word.starts_with("-") || std::ranges::count(commands, word) > 0) return;
-  throw UsageError("unknown command `" + word + "`", did_you_mean(word, commands));
+  throw UsageError("unknown command `" + word + "`", word == "search"
+                                                         ? "did you mean `faultrig run --search`?"
+                                                         : did_you_mean(word, commands));
 }
 
 // The command that the line names, and how to ask for its flags.

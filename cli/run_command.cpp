@@ -38,6 +38,11 @@ ExitCode run_plan_attempts(Experiment experiment, const RunFlags& flags,
   std::optional<PlanVariation> variation = variation_of_attempts(experiment, flags);
   const BackendTraits traits = traits_of(experiment.plan.backend);
   AttemptOptions attempts{variation ? &*variation : nullptr, 1, !flags.no_controls};
+  if (variation && flags.threads.value_or(1) > 1 && !output.quiet) {
+    fmt::print(
+        "attempts with varied faults run one at a time; --threads applies with --faults or "
+        "--search\n");
+  }
   if (experiment.plan.expected_attempts == 1 || flags.threads.value_or(1) == 1 || variation ||
       traits.is_deterministic || traits.uses_remote_hosts) {
     return run_attempts(*make_runner(std::move(experiment), output), seed, attempts);
