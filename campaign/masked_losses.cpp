@@ -178,6 +178,10 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
     if (const std::string why = why_unfinished(run); !why.empty()) {
       return {fmt::format("{} did not finish: {}", lead, why), std::string(checks::activity)};
     }
+    if (run.result.validity == Validity::unknown &&
+        suspicion_in(trial.result.verdicts) != nullptr) {
+      continue;  // the run's own reason is the clearer one
+    }
     const Verdict* const suspicion = suspicion_in(run.result.verdicts);
     if (kind == no_faults_kind && suspicion != nullptr && is_undecided_check(*suspicion)) {
       return {fmt::format("a control run {} points to a bug or a setup mistake: {}", kind,

@@ -48,12 +48,20 @@ bool was_tried(const OperationCounts& kind) {
 }
 
 // The longest time up to `end` in which some fault was active and a majority was up and in touch:
-// several short ones leave nobody the time to take over.
-Duration longest_with_majority(std::span<const FaultRecord> faults, const Names& nodes, Time end) {
+// several short ones leave nobody the time to take over. A restarted node counts as down for
+// another `startup`.
+Duration longest_with_majority(std::span<const FaultRecord> faults, const Names& nodes, Time end,
+                               Duration startup) {
+  const auto end_of_damage = [&](const FaultRecord& fault) {
+    if (!fault.ended) return Time::max();
+    return fault.family == "kill" || fault.family == "power" ? *fault.ended + startup
+                                                             : *fault.ended;
+  };
   std::set<Time> changes = {end};
   for (const FaultRecord& fault : faults) {
     changes.insert(std::min(end, fault.started));
     changes.insert(std::min(end, fault.ended.value_or(end)));
+    changes.insert(std::min(end, end_of_damage(fault)));
   }
   const std::size_t minority = nodes.size() - majority_of(nodes.size());
   Duration longest{}, now{};
@@ -62,8 +70,8 @@ Duration longest_with_majority(std::span<const FaultRecord> faults, const Names&
     Damage damage;
     bool is_any = false;
     for (const FaultRecord& fault : faults) {
-      if (fault.started > from || fault.ended.value_or(Time::max()) <= from) continue;
-      is_any = true;
+      if (fault.started > from || end_of_damage(fault) <= from) continue;
+      is_any = is_any || fault.ended.value_or(Time::max()) > from;
       damage.add(damage_of(fault, nodes));
       // A single node has links only to its clients, cannot do without its disk, and may be
       // starting for all of a rolling restart.
@@ -112,7 +120,8 @@ std::set<std::string> untried_after_first_fault(const Kinds& kinds) {
 
 // Adds a doubt for each kind of operation that the faults left untried.
 void check_kinds(const Kinds& kinds, std::span<const FaultRecord> faults, const Names& nodes,
-                 const RunPlan& plan, Time end, Verdict& verdict) {
+                 const RunRecord& record, Time end, Verdict& verdict) {
+  const RunPlan& plan = record.plan;
   if (faults.empty() || !plan.workload_script.empty()) return;
   for (const std::string& names : untried_after_first_fault(kinds)) {
     add_doubt(verdict, {UnknownCause::none_after_fault, names},
@@ -125,7 +134,8 @@ void check_kinds(const Kinds& kinds, std::span<const FaultRecord> faults, const 
     under_faults += kind.under_faults;
   }
   if (ok == 0 || under_faults > 0 || nodes.empty()) return;
-  const Duration tried = longest_with_majority(faults, nodes, end);
+  const Duration startup = record.simulation ? Duration{} : record.ready.value_or(Time{}) - Time{};
+  const Duration tried = longest_with_majority(faults, nodes, end, startup);
   if (tried < longest_silence(plan)) return;
   add_doubt(verdict, {UnknownCause::none_under_faults},
             fmt::format("no operation succeeded while a fault was active, although a majority was "
@@ -465,7 +475,7 @@ Verdict check_service(const ServiceRecord& service, const RunRecord& record,
     if (!is_application(record)) nodes.push_back(node.name);
   }
   verdict.validity = Validity::valid;
-  check_kinds(service.kinds, faults_in_history(record), nodes, record.plan,
+  check_kinds(service.kinds, faults_in_history(record), nodes, record,
               record.main_ended.value_or(Time{}), verdict);
   if (record.dropped) {
     for (const std::string& doubt : record.dropped->doubts) add_doubt(verdict, {}, doubt);

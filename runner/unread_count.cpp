@@ -8,6 +8,8 @@
 #include <map>
 #include <span>
 
+#include "checkers/strings.hpp"
+
 namespace faultrig {
 namespace {
 
@@ -38,13 +40,27 @@ std::int64_t min_initial_count(std::span<const Operation> operations) {
   return excess;
 }
 
+// Whether the first read only lacked a count, as when a server omits a zero, and a later read was
+// too low for a counter that began at `initial`. A server that failed the first read in another way
+// may still have been loading its count.
+bool rules_out_initial_count(std::span<const Operation> operations, std::int64_t initial) {
+  const auto subtracts = [](const Operation& add) {
+    return add.f == "add" && add.input < Value(0);
+  };
+  const auto is_lower = [&](const Operation& read) {
+    return is_count(read) && read.output.as_integer() < initial;
+  };
+  return strings::contains(operations.front().error.value_or(""), "expected field") &&
+         std::ranges::none_of(operations, subtracts) && std::ranges::any_of(operations, is_lower);
+}
+
 }  // namespace
 
 void doubt_unread_count(JudgedRun& run) {
   const auto operations = run.history.operations();
   if (run.record.plan.workload != "counter" || !has_failed_first_read(operations)) return;
   const std::int64_t initial = min_initial_count(operations);
-  if (initial == 0) return;
+  if (initial == 0 || rules_out_initial_count(operations, initial)) return;
   const bool has_other_anomaly =
       std::ranges::any_of(run.judgement.verdicts, [](const Verdict& one) {
         return one.validity == Validity::invalid && one.checker != "counter" &&

@@ -220,7 +220,7 @@ void SetupCheck::see(const Event& event, bool has_faults) {
   if (event.error.value_or("").ends_with(std::strerror(ECONNREFUSED))) {
     refusals_.count += has_faults ? 0 : 1;
     refusals_.last = event;
-  } else {
+  } else if (transport_failure_of(event.error.value_or("")) != TransportFailure::not_sent) {
     has_connected_ = true;
   }
   if (event.type == EventType::ok || kind_of_failure(event) == FailureKind::declined) {
@@ -465,7 +465,8 @@ void SetupCheck::reject_request(const Rejections& rejections) {
     advice += " If the system was still starting, raise --ready.";
   }
   // The client has escaped the response's line breaks.
-  const std::string response = strings::replace_all(error_for_users(error), "\\n", " ");
+  std::string response = strings::replace_all(error_for_users(error), "\\n", " ");
+  response.erase(response.find_last_not_of(": ") + 1);  // as after a status without a body
   error_.emplace(
       "setup error:",
       fmt::format("the `{}` request{} failed {} times before any fault, and never worked. The last "

@@ -464,8 +464,9 @@ class RegisterAnomalyFinder {
       return report(Shape::lost_write, "An acknowledged write was lost", sentences, reader);
     }
     sentences.push_back(
-        fmt::format("A read that starts after {} was acknowledged must return {} or a later value.",
-                    operation_words(newer), value_words(new_value)));
+        fmt::format("A {} that starts after {} was acknowledged must {} {} or a later value.",
+                    reader.f == "cas" ? "compare-and-set" : "read", operation_words(newer),
+                    reader.f == "cas" ? "find" : "return", value_words(new_value)));
     if (missed.was_never_seen && missed.stale_nodes.size() > 1) {
       sentences.push_back(
           fmt::format("No operation ever saw {}, and {} returned older values, so the write may "

@@ -123,8 +123,14 @@ void explain_evidence(const NotLinearizable& evidence, const Verdict& /*verdict*
   if (culprit != nullptr) chapter.impossible = culprit->invoked_at;
   if (report.record != nullptr) {
     const bool is_unexplained = anomaly.shape == Shape::unexplained;
+    std::vector<Operation> cited = core;
+    if (anomaly.shape == Shape::stale_token && culprit != nullptr) {  // its core may go on for long
+      std::erase_if(cited,
+                    [&](const Operation& one) { return one.invoked_at > culprit->invoked_at; });
+    }
     chapter.faults = active_faults(
-        *report.record, is_unexplained ? operations_near_failure(evidence) : std::span(core),
+        *report.record,
+        is_unexplained ? operations_near_failure(evidence) : std::span<const Operation>(cited),
         period_before(culprit, core, report.operations), culprit);
   }
   ClientCauses causes = client_causes_of(anomaly.shape);

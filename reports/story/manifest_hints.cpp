@@ -266,6 +266,24 @@ bool has_leftover_rows(const RunRecord& record) {
   return !broken.empty() && broken.front().what.find("` still returned ") != std::string::npos;
 }
 
+// Whether keys were read as empty right after a compare-and-set, and never with its new value.
+bool does_cas_empty_keys(std::span<const Operation> operations) {
+  std::map<std::optional<Value>, const Operation*> last_updates;
+  bool has_emptied_key = false;
+  for (const Operation& one : operations) {
+    if (one.f != "read" && one.outcome != Outcome::fail) last_updates[one.key] = &one;
+    if (one.f != "read" || one.outcome != Outcome::ok) continue;
+    const Operation* const cas = last_updates[one.key];
+    if (cas == nullptr || cas->f != "cas" || !cas->input.is_list() ||
+        cas->input.as_list().empty() || cas->completed_at > one.invoked_at) {
+      continue;
+    }
+    if (one.output == cas->input.as_list().back()) return false;
+    has_emptied_key = has_emptied_key || one.output.is_nil();
+  }
+  return has_emptied_key;
+}
+
 bool accepts_every_cas(std::span<const Operation> operations) {
   int accepted = 0;
   for (const Operation& operation : operations) {
@@ -365,6 +383,10 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   if (is_about_reads && reads_default_values(report)) {
     return "Without any fault, updated keys were read as 0 or as empty text. Either the system "
            "loses values, or `client.write` or `client.cas` sends them in a field that it ignores.";
+  }
+  if (is_about_reads && does_cas_empty_keys(report.operations)) {
+    return "After a compare-and-set, keys were read as empty and never with its value. Either the "
+           "system loses that value, or `client.cas` sends {to} in a field that it ignores.";
   }
   if (verdict.checker == "deleted" && ignores_deletes(report.operations)) {
     return "No delete ever removed a value. Either the system ignores them, or `client.delete` has "
