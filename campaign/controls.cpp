@@ -172,8 +172,7 @@ void note_pending_controls(Trial& trial) {
   const Instruments instruments = instruments_of(record.plan);
   if (trial.result.validity != Validity::invalid || !instruments.any()) return;
   record.warnings.push_back(
-      fmt::format("this run had {}, so its findings count only if control runs confirm them; the "
-                  "summary of all runs lists those that they do not",
+      fmt::format("findings under {} count only once control runs have confirmed them",
                   describe_instruments(instruments)));
 }
 

@@ -301,6 +301,11 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
       return "only one request took effect, as in a control run with a restart; check that each "
              "has its own idempotency key, and that `client.read` returns all rows";
     }
+    if (arrivals.max_length == 1) {
+      return "the list has one element and none of the acknowledged ones, as in a control run with "
+             "a restart; check the field in which `client.add` sends {element}, and that "
+             "`client.read` returns all rows";
+    }
     return fmt::format(
         "the list also stopped at {} in a control run, even after a restart, so it seems to have "
         "pages; make `client.read` return the whole list, or set `workload.whole_reads = true` if "

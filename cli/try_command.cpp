@@ -84,6 +84,10 @@ std::string advice_on_value(const Value& expected, const Value& read, bool is_ht
     return "Nobody wrote that value. Check that `client.answer` names the right field, and that "
            "the value is sent in the form that the system expects.";
   }
+  if (expected == Value(18)) {
+    return "The first write worked, so check the update that sent 18. In `client.cas`, {to} must "
+           "be in the field that the system expects.";
+  }
   return "Check that both requests address the same data, and that the value is sent in the form "
          "that the system expects. If the system applies writes asynchronously, this is a real "
          "stale read.";

@@ -87,7 +87,7 @@ std::string fault_clause(const FaultRecord& fault) {
   const std::string when = fmt::format("from {} to {}", seconds(fault.started), until(fault.ended));
   const FaultDescription* known = find_fault(fault.kind);
   if (fault.kind == "restart" && fault.targets.size() == 1) {
-    return fmt::format("{} was killed and restarted {}", who, when);
+    return fmt::format("{} was killed and restarted at {}", who, seconds(fault.started));
   }
   if (known != nullptr && !known->phrases.state.empty()) {
     return fmt::format("{} {} {} {}", who, was, known->phrases.state, when);

@@ -295,7 +295,7 @@ void LiveSearch::note_coverage(const Trial& trial) {
   if (membership_ == MembershipOutcome::worked) variation_.trust_membership();
   if (result.validity == Validity::valid && phase_ == Phase::exploring) ++valid_varied_runs_;
   if (result.validity != Validity::unknown) {
-    checked_workloads_.insert(result.workload);
+    checked_workloads_[result.workload] |= !trial.run.record.faults.empty();
   } else if (const Verdict* const suspicion = suspicion_in(result.verdicts)) {
     const Group first{0, trial, fmt::to_string(fmt::join(suspicion->reasons, "; ")), true};
     ++unknowns_.try_emplace(suspicion->why, first).first->second.runs;
@@ -429,8 +429,12 @@ void LiveSearch::add_not_exercised(LiveSearchReport& report) const {
     if (count.effective == 0) report.not_exercised["injected, but without effect"].push_back(kind);
   }
   for (const std::string& workload : runner_.experiment().manifest.workloads) {
-    if (checked_workloads_.contains(workload)) continue;
-    report.not_exercised["no run with a verdict had this workload"].push_back(workload);
+    const auto checked = checked_workloads_.find(workload);
+    if (checked == checked_workloads_.end()) {
+      report.not_exercised["no run with a verdict had this workload"].push_back(workload);
+    } else if (!checked->second && !variation_.groups().empty()) {
+      report.not_exercised["this workload was checked only without faults"].push_back(workload);
+    }
   }
 }
 

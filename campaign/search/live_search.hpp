@@ -152,8 +152,8 @@ class LiveSearch final : public Strategy {
   std::map<std::string, Duration> times_;                   // see LiveSearchReport
   TracebackTally tracebacks_;
   ErrorLineTally error_lines_;
-  std::map<std::string, FaultCount> faults_;  // by kind
-  std::set<std::string> checked_workloads_;
+  std::map<std::string, FaultCount> faults_;       // by kind
+  std::map<std::string, bool> checked_workloads_;  // whether each was checked under faults
 };
 
 }  // namespace faultrig

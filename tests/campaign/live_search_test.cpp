@@ -573,6 +573,17 @@ TEST_F(LiveSearchOfSystem, is_valid_without_findings) {
   EXPECT_TRUE(live_search.finish().findings.empty());
 }
 
+TEST_F(LiveSearchOfSystem, names_a_workload_that_was_checked_only_without_faults) {
+  system.has_bugs = false;
+  const std::vector<std::string>& workloads = system.experiment().manifest.workloads;
+  system.amend = [&](Trial& trial) {
+    trial.result.workload = workloads.at(trial.run.record.faults.empty() ? 0 : 1);
+  };
+  explore();
+  EXPECT_EQ(live_search.finish().not_exercised["this workload was checked only without faults"],
+            std::vector{workloads.at(0)});
+}
+
 TEST_F(LiveSearchOfSystem, stops_if_the_system_does_not_start_without_faults) {
   system.starts = false;
   const Tally tally = explore();
