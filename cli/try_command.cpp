@@ -190,7 +190,7 @@ class Tryout final : public RunObserver {
 
   const std::shared_ptr<live::ClientRun>& clients() const { return clients_; }
   std::chrono::milliseconds max_duration() const {
-    if (!rows_ || manifest_.services.empty()) return plan_duration_;
+    if (!steps_.empty() || manifest_.services.empty()) return plan_duration_;
     return std::max<std::chrono::milliseconds>(plan_duration_, try_worker_timeout);
   }
   void note_request(ProcessId process, const Value& body) {
@@ -570,7 +570,8 @@ std::vector<TryStep> try_steps(const RunPlan& plan) {
 std::string problem_with(const TryStep& step, const Event& outcome, bool is_http) {
   const std::string error = outcome.error.value_or("");
   // If the body says that nothing changed, the next read shows whether that is so.
-  const bool is_declined = outcome.type == EventType::fail || http_status_in(error) / 100 == 2;
+  const bool is_declined = outcome.type == EventType::fail || http_status_in(error) / 100 == 2 ||
+                           error.ends_with("may mean success or failure");
   if (step.must_fail && is_declined) return "";
   if (step.must_fail) {
     return fmt::format(
@@ -578,7 +579,8 @@ std::string problem_with(const TryStep& step, const Event& outcome, bool is_http
         "carries its condition, and that the system rejects it with {}.",
         is_http
             ? "status 409 or 412, or one in `client.refusals`. If a field of the response tells "
-              "whether it succeeded, name that field in `client.cas_answer`"
+              "whether it succeeded, name that field in `client.cas_answer`. A script or a query "
+              "should return 0"
             : "error 22");
   }
   if (outcome.type != EventType::ok) {

@@ -37,6 +37,7 @@
 #include "runner/bundled.hpp"
 #include "runner/compose_start.hpp"
 #include "runner/hints/hints.hpp"
+#include "runner/idle_workers.hpp"
 #include "runner/interruption.hpp"
 #include "runner/list_mistakes.hpp"
 #include "runner/long_run/long_run.hpp"
@@ -91,6 +92,11 @@ class ClientSetupWatch final : public RunObserver {
   void on_progress(const RunProgress& progress) override { phase_ = progress.phase; }
   void note_in(RunRecord& record) override {
     clients_.is_setup_suspect = nullptr;
+    if (clients_.lists_failed_work) {
+      record.warnings.emplace_back(
+          "requests whose only row has a status such as \"failed\" counted as done; if they must "
+          "succeed, have `client.read` leave such rows out");
+    }
     if (clients_.has_response || clients_.likely_cause.empty()) return;
     if (record.environment_error) return;
     record.warnings.push_back("the likely cause of the failed requests: " + clients_.likely_cause);
@@ -172,6 +178,7 @@ class LiveRunner final : public InProcessRunner {
       if (transcript) doubt_misread_responses(run, *transcript, workload, client);
     }
     if (run.judgement.validity == Validity::invalid && has_user_setup(plan, experiment.manifest)) {
+      doubt_idle_workers(run, experiment.manifest);
       doubt_unread_count(run);
       doubt_list_mistakes(run);
     }

@@ -66,8 +66,9 @@ struct ClientRun {
   std::weak_ptr<const SqlAccess> sql;  // alive while the run has SQL clients
   // MariaDB's innodb_snapshot_isolation at the last login; nothing if the server does not have it.
   std::optional<bool> has_snapshot_isolation;
-  bool has_response = false;  // some server has sent some client a byte of its protocol
-  std::string likely_cause;   // a hint to print if no server ever responds; may be empty
+  bool has_response = false;       // some server has sent some client a byte of its protocol
+  std::string likely_cause;        // a hint to print if no server ever responds; may be empty
+  bool lists_failed_work = false;  // in the latest list, some element has only a row that failed
 
   // Returns whether a rejected handshake or login would now count as a configuration error, as it
   // does before the first fault.

@@ -12,8 +12,26 @@ namespace {
 
 bool is_error_response(const Value& response) { return response.string_or("type", "") == "error"; }
 
-Value ambiguous_zero() {
-  return error_response_body(ErrorCode::crash, "the result 0 may mean success or failure");
+Value ambiguous_result(const Value& result) {
+  return error_response_body(ErrorCode::crash,
+                             "the result " + result.to_string() + " may mean success or failure");
+}
+
+// Corrects the response to an update by what `learned` knows of the result `zero`.
+Value complete_update(CasResponses& learned, const Value& zero, const CasResponses::Update& update,
+                      bool is_cas, Value response) {
+  if (is_cas && response == declined_with(zero)) {
+    const std::optional<bool> acknowledges = learned.does_zero_acknowledge(update);
+    if (!acknowledges) {
+      response = ambiguous_result(zero);
+    } else if (*acknowledges) {
+      response = Value::map({{"type", "cas_ok"}});
+    }
+  } else if (is_cas && is_error_response(response)) {
+    learned.note_refusal();
+  }
+  learned.end(update, !is_error_response(response));
+  return response;
 }
 
 }  // namespace
@@ -27,7 +45,7 @@ bool is_single_write(const std::string& sql) {
 bool is_declining_result(const std::string& type, const Value& result) {
   const bool is_below_one = result.is_integer() && result.as_integer() < 1;
   if (type == "acquire") return is_below_one || result.is_nil();
-  if (type == "cas") return is_below_one || result == Value(false);
+  if (type == "cas") return is_below_one || result == Value(false) || result.is_nil();
   // A number may be the new balance, or how many holders are left.
   return (type == "transfer" || type == "release") && result == Value(false);
 }
@@ -56,29 +74,17 @@ ZeroResults::Correction ZeroResults::begin(const Value& request) {
     return std::bind_front(&ZeroResults::complete_acquire, this, request.field_or_nil("key"));
   }
   if (type != "write" && type != "cas") return std::identity();
-  return std::bind_front(&ZeroResults::complete_update, this, cas_.begin(request), type == "cas");
-}
-
-Value ZeroResults::complete_update(const CasResponses::Update& update, bool is_cas,
-                                   Value response) {
-  if (is_cas && response == declined_with(0)) {
-    const std::optional<bool> acknowledges = cas_.does_zero_acknowledge(update);
-    if (!acknowledges) {
-      response = ambiguous_zero();
-    } else if (*acknowledges) {
-      response = Value::map({{"type", "cas_ok"}});
-    }
-  } else if (is_cas && is_error_response(response)) {
-    cas_.note_refusal();
-  }
-  cas_.end(update, !is_error_response(response));
-  return response;
+  return [this, is_cas = type == "cas", null = nulls_.begin(request),
+          zero = zeros_.begin(request)](Value response) {
+    response = complete_update(nulls_, Value(), null, is_cas, std::move(response));
+    return complete_update(zeros_, 0, zero, is_cas, std::move(response));
+  };
 }
 
 Value ZeroResults::complete_acquire(const Value& key, Value response) {
   const std::lock_guard lock(mutex_);
   if (!is_error_response(response)) granted_locks_.insert(key);
-  if (response == declined_with(0) && !granted_locks_.contains(key)) return ambiguous_zero();
+  if (response == declined_with(0) && !granted_locks_.contains(key)) return ambiguous_result(0);
   return response;
 }
 

@@ -28,7 +28,8 @@ bool is_redis_refusal(const std::vector<std::string>& words, const std::string& 
 Value declined_with(const Value& result);
 
 // Corrects the responses of a run's scripts and queries that returned 0. That usually declines, but
-// it may also be a key, the reply of a successful HSET, or a lock's first token.
+// it may also be a key, the reply of a successful HSET, or a lock's first token. A null from a
+// compare-and-set is as ambiguous: Lua returns it for `false`, and for no result at all.
 class ZeroResults {
  public:
   using Correction = std::function<Value(Value response)>;
@@ -38,10 +39,9 @@ class ZeroResults {
   Correction begin(const Value& request);
 
  private:
-  Value complete_update(const CasResponses::Update& update, bool is_cas, Value response);
   Value complete_acquire(const Value& key, Value response);
 
-  CasResponses cas_;
+  CasResponses zeros_, nulls_;
   std::mutex mutex_;
   std::set<Value> granted_locks_;
 };

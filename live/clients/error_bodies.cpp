@@ -48,6 +48,17 @@ bool is_redis_error(const Value& body) {
   return end >= 3 && end != std::string::npos && message.as_string()[end] == ' ';
 }
 
+// Whether the text begins with the rest of a JSON field such as `"is_duplicate": false`.
+bool is_unset_field(std::string_view text) {
+  constexpr std::size_t max_length = 64;
+  text = text.substr(0, max_length);
+  const std::size_t colon = text.find_first_not_of(' ', text.find('"') + 1);
+  if (colon == text.npos || text[colon] != ':') return false;
+  const std::string_view value = strings::trim(text.substr(colon + 1));
+  return value.starts_with("false") || value.starts_with("null") || value.starts_with("0") ||
+         value.starts_with("[]");
+}
+
 }  // namespace
 
 bool has_only_key(const std::string& text) {
@@ -116,7 +127,12 @@ bool mentions_duplicate(const std::string& text) {
         "clients already", "not exists", "no longer exists"}) {
     lower = strings::replace_all(lower, other, "");
   }
-  return strings::contains_any(lower, {"duplicate", "already", "exists"});
+  for (const char* word : {"duplicate", "already", "exists"}) {
+    for (std::size_t at = lower.find(word); at != lower.npos; at = lower.find(word, at + 1)) {
+      if (!is_unset_field(std::string_view(lower).substr(at))) return true;
+    }
+  }
+  return false;
 }
 
 bool reports_failure(const std::string& text) {

@@ -188,6 +188,9 @@ class HttpConversation final : public ProtocolSession {
       const Value body = answer_of("read", answer);
       const Value* const page = body.find("value");
       if (page == nullptr || !page->is_list()) co_return body;
+      bool& lists_failed_work = settings_.run->lists_failed_work;
+      lists_failed_work = (lists_failed_work && !pages.empty()) ||
+                          has_failed_row(answer.body, templates_->answers.at("read"));
       visited.insert(request.target);
       request.target = next_page_of(answer, request.target);
       const bool has_next = !request.target.empty() && !visited.contains(request.target);
@@ -320,6 +323,7 @@ class HttpConversation final : public ProtocolSession {
     if (returns_value(type)) {
       if (reports_failed_lookup(answer.body)) return rejection(ErrorCode::crash, answer);
       Value value = value_in(answer.body, type);
+      if (value.is_nil() && is_null_list(settings_.workload, answer.body)) value = Value::list({});
       if (settings_.workload == "delete" && reports_deleted_row(answer.body)) value = Value();
       if (type == "acquire" && value == Value(-1))
         return rejection(ErrorCode::precondition_failed, answer);

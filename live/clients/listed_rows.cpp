@@ -85,6 +85,24 @@ std::string without_failed_attempts(std::string body, std::string_view path) {
   }
 }
 
+bool has_failed_row(const std::string& body, std::string_view path) {
+  if (!names_failed_attempt(body)) return false;
+  bool is_found = false;
+  try {
+    with_edited_rows(parse_json(body), path, [&](const Value::List& rows, std::string_view) {
+      is_found = std::ranges::any_of(rows, is_failed_attempt);
+    });
+  } catch (const JsonError&) {
+    return false;
+  }
+  return is_found;
+}
+
+bool is_null_list(std::string_view workload, std::string_view body) {
+  return (workload == "set" || workload == "exactly_once" || workload == "delivery") &&
+         strings::contains(body, "null") && !strings::contains(body, "[");
+}
+
 Value OmittedBalances::fill_in(const Value& body, std::string_view path) {
   return with_edited_rows(body, path, [this](Value::List& rows, std::string_view field) {
     if (!std::ranges::all_of(rows, &Value::is_map) || field.find('.') != field.npos) return;

@@ -13,6 +13,12 @@ namespace faultrig::live {
 // same element. Such a row records an attempt, and not a second effect.
 std::string without_failed_attempts(std::string body, std::string_view path);
 
+// Returns whether a row of the list has a status that says that it failed.
+bool has_failed_row(const std::string& body, std::string_view path);
+
+// Returns whether a null in this body stands for the workload's empty list, as Go encodes one.
+bool is_null_list(std::string_view workload, std::string_view body);
+
 // Reads the balances of a bank that leaves out a balance of 0, as Go and protobuf may.
 class OmittedBalances {
  public:

@@ -107,6 +107,8 @@ std::string explain_by_ignored_amount(const InvalidRun& run);
 // Returns advice if a counter was a number until the first add and null from then on, and otherwise
 // "".
 std::string explain_by_null_count(const InvalidRun& run);
+// Returns advice if every read of a list returned null, and otherwise "".
+std::string explain_by_null_list(const InvalidRun& run);
 // Returns advice if a bank's balances have fractions but keep their total, and otherwise "".
 std::string explain_by_fractions(const InvalidRun& run);
 // Returns advice if a counter's amounts are sent as strings and its count is far too high, and

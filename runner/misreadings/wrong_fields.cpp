@@ -12,6 +12,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
 #include "harness/run/operation_errors.hpp"
+#include "live/clients/listed_rows.hpp"
 #include "runner/misreadings/responses.hpp"
 #include "workloads/application_replies.hpp"
 #include "workloads/existing_data.hpp"
@@ -192,6 +193,18 @@ std::string explain_by_other_column(const InvalidRun& run) {
       "reads returned up to {} rows such as {}, but only {} of the {} elements; check that "
       "`client.read` and `client.answer` return the field that holds {{element}}",
       longest->size(), shown(longest->back().to_string()), found, added);
+}
+
+std::string explain_by_null_list(const InvalidRun& run) {
+  const auto is_null = [&](const SuccessResponse& read) {
+    return run.operation_of(read).output == Value::list({}) &&
+           live::is_null_list(run.record().plan.workload, read.text);
+  };
+  if (!run.responses().contains("read") ||
+      !std::ranges::all_of(run.responses().at("read"), is_null))
+    return "";
+  return "every read returned null in place of a list; check that `client.read` and "
+         "`client.answer` lead to the same data as `client.add`";
 }
 
 // The queue returns about one item for each enqueue, but never what was sent.

@@ -20,6 +20,9 @@ return redis.call('hset', 'h', ARGV[1], ARGV[3])\" 0 {key} {from} {to}" "${@:4}"
 hash_cas 0 '~=' "redis.error_reply('ERR mismatch')"
 hash_cas 0 '~=' -1 --keep-last 10s
 hash_cas 1 '<' -1
+hash_cas 0 '~=' false
+sed 's/ARGV.2.) return 1/ARGV[2])/' redis.toml >no-result.toml
+run 0 no-result
 expect_exit 2 faultrig run ./redis.toml -w set --faults none --duration 4s --settle 2s --rate 400 \
   --set 'client.read=db: SSCAN all 0' --set 'client.read_answer="1"'
 expect_output 'first page of a scan'
@@ -43,6 +46,8 @@ cas 0 'v = {from}' 'count(*)'
 cas 0 'v = {from}' 'count(*) = 1'
 cas 0 'v = {from}' '{key} % 2'
 cas 0 'v = {from}' "json_build_object('swapped', count(*) = 1)" --set client.cas_answer=swapped
+cas 0 'v = {from}' 'bool_and(true)'
+cas 1 'v >= {from}' 'bool_and(true)'
 cas 1 'v >= {from}' 'count(*)'
 for result in '1 - count(*)' "'rows: ' || count(*)"; do
   cas 2 'v = {from}' "$result"

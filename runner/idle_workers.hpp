@@ -1,0 +1,13 @@
+// Rules out that missing updates come from a background worker that was never set up correctly.
+#pragma once
+
+#include "experiment/checked_run.hpp"
+#include "harness/plan/manifest.hpp"
+
+namespace faultrig {
+
+// Makes an invalid run unknown if the system has a background worker and no response showed any
+// update. A run with a crash or a failed recovery stays invalid.
+void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest);
+
+}  // namespace faultrig
