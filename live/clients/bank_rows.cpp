@@ -72,7 +72,8 @@ Value sorted_by_account(const Value& balances, const Value& body, const std::str
     if (std::optional<Value> sorted = balances_by_number(balances.as_list(), fields))
       return *std::move(sorted);
   }
-  return balances;
+  // The ID may be further out, as in JSON:API's `data.*.attributes.balance`.
+  return rows.ends_with('*') ? balances : sorted_by_account(balances, body, rows);
 }
 
 }  // namespace faultrig::live

@@ -184,7 +184,13 @@ class HttpConversation final : public ProtocolSession {
       answer.body = without_failed_attempts(std::move(answer.body), templates_->answers.at("read"));
       const bool follows_empty_page = !pages.empty() && pages.back().empty();
       const bool is_past_end = answer.status == 400 || answer.status == 404 || answer.status == 416;
-      if (follows_empty_page && is_past_end) break;
+      // Some servers link to a next page whenever the last one is full.
+      const bool has_no_content = !pages.empty() && answer.status == 204;
+      if (has_no_content || (follows_empty_page && is_past_end)) break;
+      if (is_past_end && !pages.empty()) {
+        answer.body =
+            fmt::format("(page {}, {}) {}", pages.size() + 1, request.target, answer.body);
+      }
       const Value body = answer_of("read", answer);
       const Value* const page = body.find("value");
       if (page == nullptr || !page->is_list()) co_return body;

@@ -18,6 +18,7 @@
 #include "live/clients/tls.hpp"
 
 #define PQclear FAULTRIG_LAZY(pq, PQclear)
+#define PQcmdStatus FAULTRIG_LAZY(pq, PQcmdStatus)
 #define PQcmdTuples FAULTRIG_LAZY(pq, PQcmdTuples)
 #define PQconnectPoll FAULTRIG_LAZY(pq, PQconnectPoll)
 #define PQconnectStart FAULTRIG_LAZY(pq, PQconnectStart)
@@ -278,7 +279,9 @@ class PostgresSession final : public SqlSession {
       return;
     }
     const std::string_view changed = ::PQcmdTuples(const_cast<PGresult*>(&result));
-    told.changed = 0;
+    // A COMMIT has no count of its own, and keeps that of the statement before it.
+    if (std::string_view(::PQcmdStatus(const_cast<PGresult*>(&result))) != "COMMIT")
+      told.changed = 0;
     told.is_query = told.is_query || status == PGRES_TUPLES_OK;
     for (const char digit : changed) {
       told.changed = told.changed * 10 + static_cast<std::uint64_t>(digit - '0');

@@ -330,6 +330,15 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
   // Any service may have repeated the work, not only the one that accepted it.
   if (request.effects() > 1 && chapter.likely_cause.empty()) cited.node.clear();
   chapter.faults = active_faults(record, std::span(&cited, 1), period);
+  if (request.effects() > 0 || chapter.faults->empty()) return;
+  // Accepted work is often lost behind the API, so those faults come right after the likeliest one.
+  const auto is_behind_api = [&](const ActiveFault& fault) {
+    return std::ranges::none_of(record.nodes, [&](const NodeRecord& node) {
+      return std::ranges::count(fault.record->targets, node.name) > 0 &&
+             std::ranges::count(record.unasked_services, node.service) == 0;
+    });
+  };
+  std::stable_partition(chapter.faults->begin() + 1, chapter.faults->end(), is_behind_api);
 }
 
 // A usual cause is named only if the fault that it needs was active during the cited operations.

@@ -162,6 +162,8 @@ std::string explain_by_pending_work(const InvalidRun& run);
 // Returns an explanation if a script or a function may report the outcome of a cas or an acquire in
 // a way of its own: all its results were read alike, or they mean the opposite.
 std::string explain_by_own_results(const InvalidRun& run);
+// Returns an explanation if an SQL dequeue returns several columns, and the first may be a row ID.
+std::string explain_by_dequeued_ids(const InvalidRun& run);
 // Returns an explanation if a script or a function seems to decline transfers without an error.
 std::string explain_by_silent_transfers(const InvalidRun& run);
 // Returns an explanation if the read is a Redis command that lists names with values or scores.

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,9 +23,12 @@ std::string command_of_request(const InvalidRun& run, const std::string& f) {
 // Whether the user's own code makes up the result, so that no protocol says what it means.
 bool has_own_result(const InvalidRun& run, const std::string& f) {
   const std::string command = command_of_request(run, f);
-  return command.starts_with("eval") || command == "fcall" || command == "select" ||
-         command == "with" || command == "call" ||
-         strings::contains(strings::lower_case(run.client().text(f, "")), "case when");
+  const std::string request = run.client().text(f, "");
+  const bool has_several_statements =
+      !command.empty() && strings::contains(strings::trim(request, " \t\r\n;"), ";");
+  return has_several_statements || command.starts_with("eval") || command == "fcall" ||
+         command == "select" || command == "with" || command == "call" ||
+         strings::contains(strings::lower_case(request), "case when");
 }
 
 bool reads_elements(const InvalidRun& run) {
@@ -66,6 +70,26 @@ std::string explain_by_own_results(const InvalidRun& run) {
       "either `client.{}` gets its condition wrong, or its results were misread; have it return a "
       "positive number if it succeeds, and 0 if it declines",
       f);
+}
+
+// Row IDs count up as the values do, and drift apart from them only after failed enqueues.
+std::string explain_by_dequeued_ids(const InvalidRun& run) {
+  const std::string request = strings::lower_case(run.client().text("dequeue", ""));
+  const std::size_t columns = request.rfind("returning ");
+  if (columns == request.npos || request.find_first_of("*,", columns) == request.npos) return "";
+  std::set<Value> sent, acknowledged, dequeued;
+  for (const Operation& one : run.copy_of_operations()) {
+    if (one.f == "enqueue" && one.outcome != Outcome::fail) sent.insert(one.input);
+    if (one.f == "enqueue" && one.outcome == Outcome::ok) acknowledged.insert(one.input);
+    // A repeated ID is a duplicate too.
+    if (one.f == "dequeue" && !one.output.is_nil() && !dequeued.insert(one.output).second)
+      return "";
+  }
+  if (dequeued.empty() || acknowledged.empty()) return "";
+  const bool lacks_newest = *dequeued.rbegin() < *acknowledged.rbegin() && sent != acknowledged;
+  if (std::ranges::includes(sent, dequeued) && !lacks_newest) return "";
+  return "dequeues may have returned row IDs; only the first column of `client.dequeue` counts, so "
+         "return nothing but the value";
 }
 
 std::string explain_by_silent_transfers(const InvalidRun& run) {
