@@ -66,9 +66,10 @@ struct ClientRun {
   std::weak_ptr<const SqlAccess> sql;  // alive while the run has SQL clients
   // MariaDB's innodb_snapshot_isolation at the last login; nothing if the server does not have it.
   std::optional<bool> has_snapshot_isolation;
-  bool has_response = false;       // some server has sent some client a byte of its protocol
-  std::string likely_cause;        // a hint to print if no server ever responds; may be empty
-  bool lists_failed_work = false;  // in the latest list, some element has only a row that failed
+  bool has_response = false;         // some server has sent some client a byte of its protocol
+  std::string likely_cause;          // a hint to print if no server ever responds; may be empty
+  bool lists_failed_work = false;    // in the latest list, some element has only a row that failed
+  bool has_read_empty_list = false;  // some server has sent `[]`
 
   // Returns whether a rejected handshake or login would now count as a configuration error, as it
   // does before the first fault.

@@ -329,7 +329,11 @@ class HttpConversation final : public ProtocolSession {
     if (returns_value(type)) {
       if (reports_failed_lookup(answer.body)) return rejection(ErrorCode::crash, answer);
       Value value = value_in(answer.body, type);
-      if (value.is_nil() && is_null_list(settings_.workload, answer.body)) value = Value::list({});
+      // A server that sends `[]` for an empty list means something else by null.
+      bool& has_read_empty_list = settings_.run->has_read_empty_list;
+      has_read_empty_list = has_read_empty_list || value == Value::list({});
+      if (value.is_nil() && !has_read_empty_list && is_null_list(settings_.workload, answer.body))
+        value = Value::list({});
       if (settings_.workload == "delete" && reports_deleted_row(answer.body)) value = Value();
       if (type == "acquire" && value == Value(-1))
         return rejection(ErrorCode::precondition_failed, answer);

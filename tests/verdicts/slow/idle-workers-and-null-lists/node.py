@@ -1,4 +1,5 @@
 """An API that queues its updates until a worker has them applied. An empty list is null."""
+import itertools
 import sys
 import threading
 import time
@@ -6,7 +7,7 @@ import time
 from json_http import call, serve
 
 mode, lock = sys.argv[1], threading.Lock()
-queued, done = [], []
+queued, done, reads = [], [], itertools.count()
 
 
 def route(_method, path, body):
@@ -18,6 +19,8 @@ def route(_method, path, body):
             return 200, {"ok": False, "error": "busy", "duplicate": False}
         elif path == "/add" or (path == "/order" and body not in queued + done):
             queued.append(body)
+        elif path == "/flaky":
+            return 200, None if next(reads) % 5 == 4 else done + queued
         rows = [{"n": one, "status": "sent" if one % 9 else "failed"} for one in done]
         return 200, {"/sum": sum(done), "/list": done[:] or None, "/rows": rows}.get(path)
 
