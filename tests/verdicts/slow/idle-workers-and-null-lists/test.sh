@@ -6,8 +6,9 @@ expect_exit 0 faultrig try ./target.toml
 run 0 9s --set target.mode=slow
 run 2 2s -w set --set 'client.read=GET /other'
 expect_output 'null in place of a list'
-# From a server that sends [] for an empty list, null is a failed read.
-run 0 3s -w set --consistency linearizable --set 'client.read=GET /flaky'
+# From a server that sends [] for an empty list, null proves no loss.
+run 2 3s -w set --consistency linearizable --set 'client.read=GET /flaky'
+expect_output 'expected a list, got null'
 # A worker that has never worked is not blamed in any workload, but one that loses work is.
 counter=(-w counter --set 'client.add=POST /add {delta}' --set 'client.read=GET /sum')
 expect_exit 0 faultrig try ./target.toml "${counter[@]}" --set target.mode=slow
