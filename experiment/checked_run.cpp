@@ -17,6 +17,7 @@
 #include "experiment/misplaced_data.hpp"
 #include "experiment/service_limits.hpp"
 #include "experiment/suspicion.hpp"
+#include "harness/run/remaining_rows.hpp"
 #include "harness/run/service.hpp"
 #include "workloads/lua/scripted_checker.hpp"
 
@@ -76,9 +77,7 @@ void doubt_invariants_that_never_held(const RunRecord& record, Judgement& judgem
 
 // If no work was ever seen, rows that remain say as little as the requests that are missing.
 void doubt_backlog_without_work(const RunRecord& record, Judgement& judgement) {
-  const auto is_backlog = [](const BrokenInvariant& broken) {
-    return broken.what.find("` still returned ") != std::string::npos;
-  };
+  const auto is_backlog = [](const BrokenInvariant& broken) { return remaining_rows(broken) > 0; };
   const auto saw_no_work = [](const Verdict& verdict) {
     return verdict.checker == checks::activity
                ? verdict.why.cause == UnknownCause::nothing_shown

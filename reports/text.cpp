@@ -261,10 +261,11 @@ std::vector<std::string> frequent_errors(std::span<const Operation> operations) 
 
 std::string experiment_words(const RunRecord& record) {
   const RunPlan& plan = record.plan;
-  std::string text = fmt::format("{}, workload {}, {}, {}, {} on {}", plan.target, plan.workload,
+  std::string text = fmt::format("{}, workload {}, {}, {}, {}{} on {}", plan.target, plan.workload,
                                  counted(static_cast<std::uint64_t>(plan.nodes), "node"),
                                  counted(static_cast<std::uint64_t>(plan.clients), "client"),
-                                 seconds(Time(plan.duration)), shown_backend(plan.backend));
+                                 seconds(Time(plan.duration)), record.interrupted ? " planned" : "",
+                                 shown_backend(plan.backend));
   if (plan.seed) text += fmt::format(", seed {}", *plan.seed);
   if (!plan.bugs.empty()) text += ", planted: " + listed(plan.bugs);
   if (!record.varied_options.empty()) text += ", with " + listed(record.varied_options);

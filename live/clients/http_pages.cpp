@@ -47,7 +47,8 @@ std::string next_in_body(const std::string& text) {
   try {
     const Value body = parse_json(text);
     for (const char* path : {"next", "links.next", "links.next.href", "_links.next.href",
-                             "next_page_url", "paging.next", "pagination.next", "nextLink"}) {
+                             "next_page_url", "paging.next", "pagination.next", "nextLink",
+                             "next_url", "nextUrl", "next_page", "meta.next"}) {
       const Value url =
           value_at_json_path(body, path).value_or(body.field_or_nil("@odata.nextLink"));
       if (!url.is_string()) continue;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checkers/built_in_checks.hpp"
+#include "harness/run/remaining_rows.hpp"
 #include "harness/run/service.hpp"
 #include "reports/words.hpp"
 
@@ -263,7 +264,7 @@ bool is_query_broken_without_faults(const RunRecord& record) {
 // Whether the broken invariant is an eventual one.
 bool has_leftover_rows(const RunRecord& record) {
   const std::vector<BrokenInvariant>& broken = record.broken_invariants;
-  return !broken.empty() && broken.front().what.find("` still returned ") != std::string::npos;
+  return !broken.empty() && remaining_rows(broken.front()) > 0;
 }
 
 // Whether keys were read as empty right after a compare-and-set, and never with its new value.

@@ -29,7 +29,11 @@ expect_output 'the query selects correct ones too'
 
 sed -i '/^once = /d' target.toml
 echo 'drains = { sql = "SELECT n FROM jobs", eventually = true }' >>target.toml
-run 1 --settle 1s
-expect_output 'still returned'
 run 2 --settle 1s --set 'client.read=db: SELECT n FROM jobs WHERE false'
 expect_output 'no work was seen either'
+# A worker that has done none of the jobs may have a wrong address. One that leaves some is to blame.
+run 2 --settle 1s
+expect_output 'row left for every update, so worker may never have worked'
+sed -i '/^drains/s/FROM jobs/& WHERE n % 2 = 0/' target.toml
+run 1 --settle 1s
+expect_output 'still returned'
