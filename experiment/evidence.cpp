@@ -515,6 +515,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     doubt_stopped_updates(history.operations(), record, service);
     doubt_failed_storage(history.operations(), record, service);
     doubt_lasting_errors(history.operations(), record, service);
+    doubt_flapping_reads(history.operations(), record, service);
     doubt_declined_cas(history.operations(), record, service);
     doubt_unclear_effects(history.operations(), record, service);
     if (judgement.validity != Validity::invalid) {

@@ -33,9 +33,11 @@ bool is_users_random_load(const RunRecord& record) {
 constexpr int locked_status = 423, insufficient_storage = 507;
 
 bool mentions_capacity(const Operation& update) {
-  return strings::contains_any(strings::lower_case(update.error.value_or("")),
-                               {"quota", "full", "space", "insufficient", "limit", "memory",
-                                "capacity", "too ", "exceed", "max"});
+  const std::string error = strings::lower_case(update.error.value_or(""));
+  return !mentions_leakable_resource(error) &&
+         !strings::contains_any(error, {"deadline", "timeout", "retries"}) &&
+         strings::contains_any(error, {"quota", "full", "space", "insufficient", "limit", "memory",
+                                       "capacity", "too ", "exceed", "max"});
 }
 
 // That status usually means a full store, which is no bug, unless its text gives another reason.
@@ -56,6 +58,24 @@ bool is_broken_update(const Operation& update) {
   }
   const bool is_declined = error_prefix(error) == "precondition-failed";
   return !mentions_capacity(update) && (inserts_new_item(update.f) || !is_declined);
+}
+
+// Whether it shows that requests of its kind are broken. Those with a condition may be rejected
+// with any 4xx status, and a read of a long list may time out under load.
+bool is_broken_kind(const Operation& one, const RunPlan& plan) {
+  if (inserts_new_item(one.f) || (one.f == "write" && plan.workload != "fencing"))
+    return is_broken_update(one);
+  const std::string error = one.error.value_or("");
+  return is_broken_update(one) &&
+         (http_status_in(error) >= 500 || mentions_leakable_resource(strings::lower_case(error)) ||
+          (role_of(one.f).changes && transport_failure_of(error)));
+}
+
+// A node that is no longer the leader may reject every request.
+bool is_broken_node(const Operation& one) {
+  const std::string error = strings::lower_case(one.error.value_or(""));
+  return http_status_in(error) == 500 &&
+         !strings::contains_any(error, {"leader", "primary", "master", "standby", "only"});
 }
 
 // Returns the key of an update, or both sides of a transfer, each with the word for what is done.
@@ -101,34 +121,36 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
     const Operation *last_success = nullptr, *last_failure = nullptr;
     std::size_t failures = 0;
 
-    void add(const Operation& update) {
-      if (update.outcome == Outcome::ok) {
-        *this = {&update};
-      } else if (is_broken_update(update)) {
-        last_failure = &update;
+    void add(const Operation& one, bool is_broken) {
+      if (one.outcome == Outcome::ok) {
+        *this = {&one};
+      } else if (is_broken) {
+        last_failure = &one;
         ++failures;
       }
     }
   };
-  std::map<std::string, Streak> streaks;  // "" has all updates; kinds without a condition their own
-  for (const Operation& update : operations) {
-    if (!role_of(update.f).changes || update.invoke_time >= record.main_ended) continue;
-    streaks[""].add(update);
-    if (inserts_new_item(update.f) || (update.f == "write" && record.plan.workload != "fencing")) {
-      streaks[update.f].add(update);
-    }
+  // By node and kind. An empty node stands for all nodes, and an empty kind for all updates.
+  std::map<std::pair<std::string, std::string>, Streak> streaks;
+  for (const Operation& one : operations) {
+    if (one.invoke_time >= record.main_ended) continue;
+    const bool has_failed = one.outcome != Outcome::ok;
+    if (role_of(one.f).changes) streaks[{"", ""}].add(one, has_failed && is_broken_update(one));
+    streaks[{"", one.f}].add(one, has_failed && is_broken_kind(one, record.plan));
+    if (!one.node.empty()) streaks[{one.node, one.f}].add(one, has_failed && is_broken_node(one));
   }
-  for (const auto& [kind, streak] : streaks) {
+  for (const auto& [subject, streak] : streaks) {
+    const auto& [node, kind] = subject;
     if (streak.last_success == nullptr || streak.failures < min_failed_updates) continue;
     const Duration silence = streak.last_failure->invoke_time - streak.last_success->invoke_time;
     if (silence < std::max<Duration>(record.plan.duration / 4, 2 * record.plan.timeout)) continue;
     return add_doubt(
         verdict, {UnknownCause::undecided, possible_anomaly},
         fmt::format(
-            "{} stopped at {} without any fault: the {} after that failed, the last with {}",
+            "{}{} stopped at {} without any fault: the {} after that failed, the last with {}",
             kind.empty() ? "updates" : fmt::format("`{}` requests", kind),
-            seconds(streak.last_success->invoke_time), streak.failures,
-            printable(error_for_users(streak.last_failure->error.value_or("")))));
+            node.empty() ? "" : " to " + node, seconds(streak.last_success->invoke_time),
+            streak.failures, printable(error_for_users(streak.last_failure->error.value_or("")))));
   }
 }
 
@@ -203,6 +225,35 @@ void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord
                     "the faults; the last ended with {}",
                     node.errors, node.updates, name,
                     printable(error_for_users(node.last_error->error.value_or("")))));
+  }
+}
+
+void doubt_flapping_reads(std::span<const Operation> operations, const RunRecord& record,
+                          Verdict& verdict) {
+  if (!is_users_random_load(record) || record.faults.empty() || !record.connected) return;
+  struct Node {
+    bool has_served = false, erred_before_faults = false;
+    FlappingReads after_healing;
+    std::string last_error;
+  };
+  std::map<std::string, Node> nodes;
+  for (const Operation& read : operations) {
+    const bool is_error = http_status_in(read.error.value_or("")) / 100 == 5;
+    if (role_of(read.f).changes || (!is_error && read.outcome != Outcome::ok)) continue;
+    Node& node = nodes[read.node];
+    if (is_error) node.last_error = read.error.value_or("");
+    if (read.complete_time < record.faults.front().started) {
+      node.erred_before_faults = node.erred_before_faults || (is_error && node.has_served);
+      node.has_served = node.has_served || !is_error;
+    }
+    if (read.invoke_time >= *record.connected) node.after_healing.note(is_error);
+  }
+  for (const auto& [name, node] : nodes) {
+    if (!node.has_served || node.erred_before_faults || !node.after_healing.is_flapping()) continue;
+    return add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
+                     fmt::format("some reads on {} kept failing after healing, although none had "
+                                 "before the faults; the last ended with {}",
+                                 name, printable(error_for_users(node.last_error))));
   }
 }
 

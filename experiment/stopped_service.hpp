@@ -11,8 +11,8 @@
 namespace faultrig {
 
 // Makes the verdict unknown if a run without faults ended with a long period in which every update,
-// or every one of a kind without a condition, hung or got an error. After faults, the recovery
-// check waits for updates instead.
+// or every request of one kind, hung or got an error, on all nodes or on one. After faults, the
+// recovery check waits for updates instead.
 void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict);
 
@@ -24,6 +24,10 @@ void doubt_failed_storage(std::span<const Operation> operations, const RunRecord
 // Makes the verdict unknown if a node serves some updates after healing, but keeps returning server
 // errors that it did not return before the faults.
 void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord& record,
+                          Verdict& verdict);
+
+// Does the same for reads.
+void doubt_flapping_reads(std::span<const Operation> operations, const RunRecord& record,
                           Verdict& verdict);
 
 // Makes the verdict unknown if the updates of one key, lock or account keep hanging or getting

@@ -17,11 +17,9 @@ constexpr int too_many_requests = 429;
 // rate limit, which has status 429, should let some request through.
 bool is_out_of_capacity(const Event& event) {
   const std::string error = strings::lower_case(event.error.value_or(""));
-  // These empty by themselves, unless the system leaks.
-  const bool is_about_pool = strings::contains_any(error, {"pool", "connection", "thread"});
   if (http_status_in(error) == too_many_requests) return false;
   return strings::contains_any(error, {": status 507", "quota", "space exceeded", "maxmemory"}) ||
-         (strings::contains(error, "is full") && !is_about_pool);
+         (strings::contains(error, "is full") && !mentions_leakable_resource(error));
 }
 
 // Unlike a conflict or a lack of funds, such a rejection has nothing to do with the update.
@@ -37,13 +35,24 @@ bool inserts_new_item(std::string_view f) {
   return f == "add" || f == "enqueue" || f == "generate";
 }
 
+bool mentions_leakable_resource(std::string_view error) {
+  return strings::contains_any(error, {"pool", "connection", "thread", "clients", "open files",
+                                       "descriptor", "recursion", "call stack"});
+}
+
+void FlappingReads::note(bool is_server_error) {
+  if (is_server_error && streak_ > 0) ++relapses_;
+  streak_ = is_server_error ? 0 : std::min(streak_ + 1, min_steady_updates);
+  if (streak_ == min_steady_updates) relapses_ = 0;
+}
+
 void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& codec) {
   if (event.type == EventType::invoke) {
     const Invocation invocation{0, event.process, event.f, event.key, event.value, event.node};
     if (!codec.is_idempotent(invocation)) updating_.insert(event.process);
     return;
   }
-  if (updating_.erase(event.process) == 0) return;
+  if (updating_.erase(event.process) == 0) return note_read(event, period);
   note_kind_on_node(event, period);
   const bool is_server_error = http_status_in(event.error.value_or("")) / 100 == 5;
   if (is_server_error && period == Period::before_faults && ever_served_.contains(event.node)) {
@@ -79,6 +88,15 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
   }
 }
 
+void UpdateRecovery::note_read(const Event& event, Period period) {
+  const bool is_server_error = http_status_in(event.error.value_or("")) / 100 == 5;
+  if (!is_server_error && event.type != EventType::ok) return;
+  FlappingReads& reads = reads_[event.node];
+  reads.note(is_server_error);
+  if (period == Period::before_faults && reads.relapses() > 0)
+    flapped_before_faults_.insert(event.node);
+}
+
 void UpdateRecovery::note_kind_on_node(const Event& event, Period period) {
   NodesOfKind& nodes = kinds_[event.f];
   const bool is_served = shows_service(event) || is_out_of_capacity(event);
@@ -101,6 +119,12 @@ std::vector<NodeName> UpdateRecovery::unsteady() const {
   for (const auto& [node, updates] : updates_since_error_) {
     if (updates < min_steady_updates && served_after_healing_.contains(node) &&
         !erred_before_faults_.contains(node)) {
+      nodes.push_back(node);
+    }
+  }
+  for (const auto& [node, reads] : reads_) {
+    if (reads.is_flapping() && served_after_healing_.contains(node) &&
+        !flapped_before_faults_.contains(node) && std::ranges::count(nodes, node) == 0) {
       nodes.push_back(node);
     }
   }

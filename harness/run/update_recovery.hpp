@@ -19,8 +19,25 @@ namespace faultrig {
 // Whether updates of this kind depend on no earlier state, so that some of them must succeed.
 bool inserts_new_item(std::string_view f);
 
+// Whether an error in lower case is about something that frees up by itself unless the system leaks
+// it, such as connections or file descriptors. Running out of that is no quota.
+bool mentions_leakable_resource(std::string_view error);
+
 // After a server error, a node must respond to this many updates in a row without another one.
 inline constexpr int min_steady_updates = 5;
+
+// Finds a node whose reads alternate between successes and server errors.
+class FlappingReads {
+ public:
+  void note(bool is_server_error);
+  // How often errors have returned since `min_steady_updates` reads in a row had none.
+  int relapses() const { return relapses_; }
+  // A few outages in a row cause fewer relapses than this.
+  bool is_flapping() const { return relapses_ >= 4; }
+
+ private:
+  int streak_ = 0, relapses_ = 0;
+};
 
 class UpdateRecovery {
  public:
@@ -44,6 +61,7 @@ class UpdateRecovery {
   bool has_recovered() const { return !served_after_healing_.empty() && awaited_kinds_.empty(); }
 
  private:
+  void note_read(const Event& event, Period period);
   void note_kind_on_node(const Event& event, Period period);
 
   struct NodesOfKind {
@@ -54,8 +72,9 @@ class UpdateRecovery {
   bool declines_writes_ = false;         // even before the first fault
   std::set<std::string> awaited_kinds_;  // these succeeded before the first fault
   std::set<NodeName> ever_served_, served_before_faults_, served_after_healing_;
-  std::set<NodeName> refused_before_faults_, erred_before_faults_;
+  std::set<NodeName> refused_before_faults_, erred_before_faults_, flapped_before_faults_;
   std::map<NodeName, int> updates_since_error_;  // for nodes with a server error since healing
+  std::map<NodeName, FlappingReads> reads_;
 };
 
 }  // namespace faultrig

@@ -76,6 +76,7 @@ bool has_only_key(const std::string& text) {
 
 bool reports_deleted_row(const std::string& text) {
   return has_body_field(text, [](const std::string& name, const Value& value) {
+    if (name == "deletedat" && value.is_number()) return value > Value(1);
     // Go prints a time that is not set as the year 1.
     if (name == "deletedat") return value.is_string() && value.as_string().starts_with('2');
     if (name == "status" || name == "state") return value == Value("deleted");
@@ -120,11 +121,13 @@ bool is_error_text(const std::string& text) {
 
 bool mentions_duplicate(const std::string& text) {
   std::string lower = strings::lower_case(text);
+  if (strings::contains_any(lower, {"try again", "retry later", "please retry"})) return false;
   // These phrases do not say that an earlier request has taken effect.
   for (const char* other :
        {"already closed", "already been closed", "already in progress", "already in use",
-        "already locked", "already running", "already aborted", "already rolled back",
-        "clients already", "not exists", "no longer exists"}) {
+        "already locked", "already held", "already acquired", "already being", "already running",
+        "already aborted", "already rolled back", "clients already", "not exists",
+        "no longer exists"}) {
     lower = strings::replace_all(lower, other, "");
   }
   for (const char* word : {"duplicate", "already", "exists"}) {

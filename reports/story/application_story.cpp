@@ -415,6 +415,11 @@ void explain_for_application(const Report& report, const Verdict& verdict, Chapt
     if (finding->key) chapter.headline += " on key " + value_words(*finding->key);
     if (count > 1) chapter.headline += fmt::format(", one of {} such cases", count);
     if (has_attempts) return explain_request(report, *finding, chapter);
+    const bool has_no_write = finding->property == "stale" && finding->operations.size() == 2;
+    if (has_no_write && !finding->operations.back().output.is_nil()) {
+      chapter.suggestions.emplace_back(
+          "No client wrote that value. It is the key's initial one, or a default after an error.");
+    }
     if (!record.plan.workload_options.has("max_stale_ms")) {
       chapter.suggestions.emplace_back(
           "The limit is the default. If this cache may be stale for longer, state that in "

@@ -262,6 +262,11 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
   if (verdict.why == WhyUnknown{UnknownCause::nothing_shown, unchecked_subject}) return;
   if (verdict.checker == checks::activity && report.record->faults.empty() &&
       report.record->plan.has_own_manifest()) {
+    if (!verdict.reasons.empty() && strings::contains(verdict.reasons.front(), " stopped at ")) {
+      chapter.suggestions.emplace_back(
+          "These requests worked at first, so read the logs from that time.");
+      return;
+    }
     chapter.suggestions.emplace_back(
         "No fault was injected, so check the requests with faultrig try.");
     if (strings::contains(advice_on_failures(report.operations), "--faults")) return;
