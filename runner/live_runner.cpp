@@ -172,7 +172,7 @@ class LiveRunner final : public InProcessRunner {
         live::merged_client_options(experiment.manifest.client, plan.client_options);
     if (run.judgement.validity == Validity::invalid && client.text("protocol", "") == "http" &&
         find_workload(plan.workload) != nullptr && plan.has_own_manifest()) {
-      // Templates that are all SQL leave no transcript, but may still select the wrong column.
+      // Some mistakes, such as a wrong column, also show without a transcript.
       std::optional<Transcript> transcript = read_transcript(folder.path());
       if (!transcript && plan.keep_last.count() == 0) transcript.emplace("");
       if (transcript) doubt_misread_responses(run, *transcript, workload, client);

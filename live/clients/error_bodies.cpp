@@ -99,9 +99,15 @@ bool reports_errors(const std::string& text) {
   if (!strings::contains_any(text, {"\"error", "[false,"})) return false;
   try {
     const Value body = parse_json(text);
+    const auto has_message = [](const Value::Field& field) {
+      const Value& said = field.second;
+      return (said.is_list() && !said.as_list().empty()) || (said.is_string() && said != Value(""));
+    };
     const Value* const errors = body.find("errors");
     return is_redis_error(body) ||
            (errors != nullptr && errors->is_list() && !errors->as_list().empty()) ||
+           (errors != nullptr && errors->is_map() &&
+            std::ranges::any_of(errors->as_map(), has_message) && !mentions_duplicate(text)) ||
            (body.find("jsonrpc") != nullptr && !body.field_or_nil("error").is_nil());
   } catch (const JsonError&) {
     return false;

@@ -61,13 +61,22 @@ std::string next_in_body(const std::string& text) {
   return "";
 }
 
-Value::List without_repeated_rows(const Value::List& elements, const Value::List& ids) {
-  Value::List distinct;
-  std::set<std::pair<Value, Value>> rows;
-  for (std::size_t row = 0; row < elements.size(); ++row) {
-    if (rows.emplace(ids[row], elements[row]).second) distinct.push_back(elements[row]);
+// Paging repeats a row on the next page, or on any later one while the list changes. Any other
+// repeat is a duplicate that has kept its ID, as when an event is published twice.
+Value::List without_repeated_rows(const std::vector<Value::List>& pages, const Value::List& ids,
+                                  bool is_stable) {
+  Value::List elements;
+  std::set<std::pair<Value, Value>> earlier;
+  auto id = ids.begin();
+  for (const Value::List& page : pages) {
+    std::set<std::pair<Value, Value>> rows;
+    for (const Value& element : page) {
+      if (!earlier.contains(*rows.emplace(*id++, element).first)) elements.push_back(element);
+    }
+    if (is_stable) earlier.clear();
+    earlier.merge(rows);
   }
-  return distinct;
+  return elements;
 }
 
 }  // namespace
@@ -109,7 +118,10 @@ Value::List PageJoiner::join(std::vector<Value::List> pages, std::uint64_t versi
   std::erase(pages, Value::List());
   Value::List elements;
   for (const Value::List& page : pages) elements.insert(elements.end(), page.begin(), page.end());
-  if (elements.size() == ids.size()) return without_repeated_rows(elements, ids);
+  if (elements.size() == ids.size()) {
+    if (std::exchange(previous_, pages) != pages) ++version_;
+    return without_repeated_rows(pages, ids, version_ == version_at_start);
+  }
   const auto lacks_overlap = [](const Value::List& page, const Value::List& next) {
     return page.back() != next.front();
   };

@@ -48,7 +48,7 @@ bool names_failed_attempt(const std::string& json) {
 
 bool marks_failed_attempt(const Value::Field& field) {
   constexpr std::string_view status_names[] = {"status", "state", "outcome", "result"};
-  constexpr std::string_view success_flags[] = {"success", "succeeded", "ok", "applied"};
+  constexpr std::string_view success_flags[] = {"success", "succeeded", "ok"};
   const std::string name = strings::lower_case(field.first);
   if (field.second == Value(false)) return strings::is_among(name, success_flags);
   if (field.second == Value(true)) {
@@ -59,11 +59,19 @@ bool marks_failed_attempt(const Value::Field& field) {
          strings::is_among(strings::lower_case(field.second.as_string()), statuses_without_effect);
 }
 
-bool is_failed_attempt(const Value& row) {
-  return row.is_map() && std::ranges::any_of(row.as_map(), marks_failed_attempt);
+// Returns a test for rows of this list. Unless some are applied, the others may just be waiting.
+auto failed_attempt_test(const Value::List& rows) {
+  const bool has_applied_row = std::ranges::any_of(rows, [](const Value& row) {
+    return row.is_map() && row.field_or_nil("applied") == Value(true);
+  });
+  return [has_applied_row](const Value& row) {
+    return row.is_map() && (std::ranges::any_of(row.as_map(), marks_failed_attempt) ||
+                            (has_applied_row && row.field_or_nil("applied") == Value(false)));
+  };
 }
 
 void drop_failed_attempts(Value::List& rows, std::string_view field) {
+  const auto is_failed_attempt = failed_attempt_test(rows);
   std::set<std::optional<Value>> listed;
   for (const Value& row : rows) {
     if (!is_failed_attempt(row)) listed.insert(value_at_json_path(row, field));
@@ -90,7 +98,7 @@ bool has_failed_row(const std::string& body, std::string_view path) {
   bool is_found = false;
   try {
     with_edited_rows(parse_json(body), path, [&](const Value::List& rows, std::string_view) {
-      is_found = std::ranges::any_of(rows, is_failed_attempt);
+      is_found = std::ranges::any_of(rows, failed_attempt_test(rows));
     });
   } catch (const JsonError&) {
     return false;

@@ -8,6 +8,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/numbers/number.hpp"
+#include "checkers/history/shown_text.hpp"
 #include "checkers/history/whole.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_template.hpp"
@@ -82,6 +83,8 @@ class RawSqlConversation final : public ProtocolSession {
     const bool is_mysql = settings_.options.text("protocol", "") == "mysql";
     BoundSql bound;
     Value answer;
+    const Transcriber& transcriber = settings_.run->transcriber;
+    const Transcriber::Requests sent = transcriber.requests_of(place_.worker);
     try {
       const NodeAddress address = client_address(place_, settings_, node);
       set_unsent_reason("not logged in");
@@ -91,6 +94,7 @@ class RawSqlConversation final : public ProtocolSession {
                               is_mysql ? SqlDialect::mysql : SqlDialect::postgres,
                               [this](std::string_view text) { return session_->quoted(text); });
       mark_sent();
+      sent->push_back({.sent = transcriber.now(), .request = transcribed(bound.text)});
       const SqlRows result = co_await session_->run_and_commit(bound.text);
       answer = answer_with(body, result);
     } catch (const std::invalid_argument& error) {
@@ -103,11 +107,33 @@ class RawSqlConversation final : public ProtocolSession {
                                                          : ErrorCode::abort,
                                    error.what());
     }
+    if (!sent->empty()) {
+      sent->back().answered = transcriber.now();
+      sent->back().response = transcribed(summary_of(answer));
+    }
     co_return answer;
   }
   void hang_up() override { session_->close(); }
 
  private:
+  std::string transcribed(const std::string& text) const {
+    constexpr std::size_t max_length = 400;
+    return printable(settings_.run->secrets.masked(text), max_length);
+  }
+
+  // Returns the error, the only row, or a count of rows.
+  static std::string summary_of(const Value& answer) {
+    const Value* const rows = answer.find("rows");
+    if (rows == nullptr) return answer.string_or("text", "");
+    if (rows->as_list().size() == 1) {
+      const Value& row = rows->as_list().front();
+      return (row.as_list().size() == 1 ? row.as_list().front() : row).to_string();
+    }
+    const std::int64_t count =
+        rows->as_list().empty() ? answer.integer_or("changed", 0) : std::ssize(rows->as_list());
+    return fmt::format("({} row{})", count, count == 1 ? "" : "s");
+  }
+
   static Value answer_with(const Value& body, const SqlRows& result) {
     if (!result.is_query && body.field_or_nil(must_be_query) == Value(true)) {
       return error_response_body(

@@ -85,6 +85,20 @@ std::function<Value(const Value&)> answer_picker(const ClientSettings& settings,
   };
 }
 
+// Returns whether `path` names the field that shows an update's success, and the result is an
+// object or a list that lacks it or has it unset.
+bool lacks_sign_of_success(const std::string& type, const Value& result, const std::string& path) {
+  if (returns_value(type) || path.empty()) return false;
+  const std::optional<Value> sign = value_at_json_path(result, path);
+  if (!sign) return result.is_map() || (result.is_string() && result.as_string().starts_with('{'));
+  return sign->is_nil() || *sign == Value(false);
+}
+
+Value unacknowledged(const Value& result, const std::string& path) {
+  return error_response_body(ErrorCode::crash, fmt::format("the field `{}` shows no success in {}",
+                                                           path, printable(result.to_string())));
+}
+
 void expect_unquoted(const std::string& sql, const std::vector<std::string>& names,
                      SqlDialect dialect) {
   try {
@@ -134,6 +148,7 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
       // RETURNING usually gives a column of the changed row, and not the outcome.
       const bool may_be_outcome = !is_write || (type == "cas" && result == Value(false));
       if (may_be_outcome && is_declining_result(type, result)) return declined_with(result);
+      if (lacks_sign_of_success(type, field, path)) return unacknowledged(field, path);
     }
     if (!is_write && type == "acquire" && !has_changed && fields.as_list().empty())
       return declined_with(fields);
@@ -175,7 +190,8 @@ void translate_to_redis(const std::string& text, const ClientSettings& settings,
   route.decode = [words, type, path, picker = answer_picker(settings, type)](const Value& answer) {
     const Value& reply = answer.field_or_nil("value");
     const Value result = value_at_json_path(reply, path).value_or(reply);
-    return is_redis_refusal(words, type, result) ? declined_with(result) : picker(reply);
+    if (is_redis_refusal(words, type, result)) return declined_with(result);
+    return lacks_sign_of_success(type, reply, path) ? unacknowledged(reply, path) : picker(reply);
   };
 }
 

@@ -125,7 +125,8 @@ Validity recheck_with(Outcome outcome, const ResponseGroup& group, const Invalid
 std::string describe_group(const ResponseGroup& group, const InvalidRun& run) {
   return fmt::format(
       "there is an anomaly only if responses to `{}` like `{}` are successes ({} of them)",
-      run.operation_of(*group.front()).f, shown(group.front()->text), group.size());
+      run.operation_of(*group.front()).f, shown(group.front()->text + group.front()->result),
+      group.size());
 }
 
 // The words of a response, and each flag with its field. Anything with a digit may be an ID.
@@ -149,12 +150,28 @@ std::set<std::string> marks_of(const std::string& response) {
   return marks;
 }
 
+// Groups the responses to one kind of update by each mark that they have.
+std::map<std::string, ResponseGroup> groups_by_mark(const std::string& f, const InvalidRun& run) {
+  constexpr std::size_t max_result_codes = 4;
+  // The client already knows how a script declines a cas or an acquire.
+  const bool has_script = has_own_result(run, f) && f != "cas" && f != "acquire";
+  std::map<std::string, ResponseGroup> by_mark, by_result;
+  for (const SuccessResponse& response : run.responses().at(f)) {
+    const bool is_result = has_script && !response.result.empty();
+    for (const std::string& mark : marks_of(is_result ? response.result : response.text))
+      by_mark[mark].push_back(&response);
+    if (is_result) by_result[response.result].push_back(&response);
+  }
+  if (by_result.size() <= max_result_codes) by_mark.merge(by_result);
+  return by_mark;
+}
+
 // The fields in which APIs put a code or a message, unless they say that all is well.
 std::string status_in(const SuccessResponse& response) {
   constexpr std::string_view names[] = {
       "code",   "status", "statuscode", "resultcode",   "errcode", "errorcode",
       "errno",  "ret",    "retcode",    "rc",           "err",     "error",
-      "errmsg", "msg",    "message",    "errormessage", "reason"};
+      "errmsg", "msg",    "message",    "errormessage", "reason",  "detail"};
   const bool is_error_page =
       response.fields.empty() &&
       strings::contains_any(strings::lower_case(response.text),
@@ -164,6 +181,11 @@ std::string status_in(const SuccessResponse& response) {
   std::string status = is_error_page ? "error page" : is_json ? "" : "text";
   for (const auto& [path, value] : response.fields) {
     const std::string name = strings::replace_all(strings::lower_case(path), "_", "");
+    const std::string outer = name.substr(0, name.find('.'));
+    if (value.is_string() && !value.as_string().empty() &&
+        strings::contains_any(outer, {"error", "exception", "failure", "problem"}) &&
+        !strings::is_among(name, names))
+      status += outer;
     if (!strings::is_among(name, names) || value.is_nil()) continue;
     std::string text = strings::lower_case(value.to_string());
     if (value.is_string()) std::erase_if(text, [](char c) { return c >= '0' && c <= '9'; });
@@ -270,12 +292,9 @@ std::string explain_by_refusals(const InvalidRun& run) {
   std::vector<ResponseGroup> groups;
   std::set<ResponseGroup> known;
   for (const auto& [f, responses] : run.responses()) {
-    if (!is_update_kind(f) || names_sign_of_success(run, f)) continue;
-    std::map<std::string, ResponseGroup> by_mark;
-    for (const SuccessResponse& response : responses) {
-      for (const std::string& mark : marks_of(response.text)) by_mark[mark].push_back(&response);
-    }
-    for (auto& [mark, group] : by_mark) {
+    const bool is_http = responses.front().result.empty();
+    if (!is_update_kind(f) || (is_http && names_sign_of_success(run, f))) continue;
+    for (auto& [mark, group] : groups_by_mark(f, run)) {
       if (group.size() == responses.size() || are_all_retries(group, retries)) continue;
       if (promises_work(*group.front()) || confirms_update(*group.front(), run)) continue;
       const auto grants_lock = [](const SuccessResponse* one) {
@@ -287,7 +306,7 @@ std::string explain_by_refusals(const InvalidRun& run) {
       if (f == "acquire" && std::ranges::all_of(group, grants_lock)) continue;
       const bool claims_earlier_effect =
           !retries.empty() && std::ranges::all_of(group, [](const auto* one) {
-            return live::mentions_duplicate(one->text);
+            return live::mentions_duplicate(one->text + one->result);
           });
       if (claims_earlier_effect || are_proven_successes(group, run)) continue;
       if (known.insert(group).second) groups.push_back(std::move(group));
@@ -301,8 +320,11 @@ std::string explain_by_refusals(const InvalidRun& run) {
     const std::string& f = run.operation_of(*group.front()).f;
     // `acquire_answer` has to name the token.
     const std::string remedy =
-        f == "acquire" ? "if so, have the server decline with status 409, or use a client program"
-                       : fmt::format("name the field that shows success in `client.{}_answer`", f);
+        !group.front()->result.empty()
+            ? fmt::format("if so, have `client.{}` raise an error when it declines", f)
+        : f == "acquire"
+            ? "if so, have the server decline with status 409, or use a client program"
+            : fmt::format("name the field that shows success in `client.{}_answer`", f);
     return fmt::format("{}, but they may be refusals; {}", describe_group(group, run), remedy);
   }
   return "";

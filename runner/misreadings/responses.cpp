@@ -48,7 +48,9 @@ InvalidRun::InvalidRun(const JudgedRun& run, const Transcript& transcript, const
     const std::vector<SentRequest> requests = transcript.requests_of(operations[index].invoked_at);
     const bool is_http = !requests.empty() && requests.back().response.starts_with("HTTP/");
     const std::string text = is_http ? requests.back().response : "";
-    responses_[operations[index].f].push_back({index, text, fields_of_response(text)});
+    responses_[operations[index].f].push_back(
+        {index, text, fields_of_response(text),
+         is_http || requests.empty() ? "" : requests.back().response});
   }
 }
 

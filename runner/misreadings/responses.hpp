@@ -23,6 +23,7 @@ struct SuccessResponse {
   // list has only its first item, and nil for a second. Empty if the transcript does not have the
   // whole object.
   std::map<std::string, Value> fields;
+  std::string result;  // of an SQL statement or a Redis command, in place of `text`
 };
 
 // An invalid run with its responses, which can be checked again under another interpretation of
@@ -59,8 +60,12 @@ class InvalidRun {
   std::map<std::string, std::vector<SuccessResponse>> responses_;
 };
 
-// Returns advice if the anomaly disappears when some responses with a 2xx status count as refusals,
-// and otherwise "". See refusals.cpp.
+// Returns whether requests of this kind go to a script or a function. The user's own code then
+// makes up the result, so no protocol says what it means.
+bool has_own_result(const InvalidRun& run, const std::string& f);
+
+// Returns advice if the anomaly disappears when some responses with a 2xx status, or some results
+// of a script, count as refusals, and otherwise "". See refusals.cpp.
 std::string explain_by_refusals(const InvalidRun& run);
 // Returns advice if the anomaly disappears when responses with an unusual status in their body
 // count as having an unknown outcome, and otherwise "".

@@ -20,17 +20,6 @@ std::string command_of_request(const InvalidRun& run, const std::string& f) {
   return words.size() > 1 && words[0].ends_with(':') ? std::string(words[1]) : "";
 }
 
-// Whether the user's own code makes up the result, so that no protocol says what it means.
-bool has_own_result(const InvalidRun& run, const std::string& f) {
-  const std::string command = command_of_request(run, f);
-  const std::string request = run.client().text(f, "");
-  const bool has_several_statements =
-      !command.empty() && strings::contains(strings::trim(request, " \t\r\n;"), ";");
-  return has_several_statements || command.starts_with("eval") || command == "fcall" ||
-         command == "select" || command == "with" || command == "call" ||
-         strings::contains(strings::lower_case(request), "case when");
-}
-
 bool reads_elements(const InvalidRun& run) {
   const std::string& workload = run.record().plan.workload;
   return workload == "set" || workload == "exactly_once" || workload == "delivery";
@@ -42,6 +31,16 @@ bool was_declined_by_result(const Operation& one) {
 }
 
 }  // namespace
+
+bool has_own_result(const InvalidRun& run, const std::string& f) {
+  const std::string command = command_of_request(run, f);
+  const std::string request = run.client().text(f, "");
+  const bool has_several_statements =
+      !command.empty() && strings::contains(strings::trim(request, " \t\r\n;"), ";");
+  return has_several_statements || command.starts_with("eval") || command == "fcall" ||
+         command == "select" || command == "with" || command == "call" ||
+         strings::contains(strings::lower_case(request), "case when");
+}
 
 std::string explain_by_own_results(const InvalidRun& run) {
   const std::string f = run.record().plan.workload == "lock" ? "acquire" : "cas";

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "live/clients/listed_rows.hpp"
+
 namespace faultrig::live {
 namespace {
 
@@ -16,6 +18,20 @@ TEST(ErrorBodies, a_request_to_try_again_is_no_duplicate) {
   EXPECT_TRUE(reports_failure(R"({"ok": false, "error": "lock already held"})"));
   EXPECT_TRUE(reports_failure(R"({"ok": false, "error": "a lease exists, try again"})"));
   EXPECT_FALSE(reports_failure(R"({"ok": false, "error": "order already exists"})"));
+}
+
+TEST(ErrorBodies, errors_may_be_listed_by_field) {
+  EXPECT_TRUE(reports_errors(R"({"errors": {"base": ["could not save"]}})"));
+  EXPECT_FALSE(reports_errors(R"({"errors": {"base": [], "count": 0}})"));
+  EXPECT_FALSE(reports_errors(R"({"errors": {"order": ["has already been taken"]}})"));
+}
+
+TEST(ErrorBodies, a_row_that_is_not_applied_has_failed_only_beside_applied_ones) {
+  const std::string waiting = R"([{"applied":false,"n":1},{"applied":false,"n":1}])";
+  EXPECT_EQ(without_failed_attempts(waiting, "*.n"), waiting);
+  EXPECT_FALSE(has_failed_row(waiting, "*.n"));
+  EXPECT_EQ(without_failed_attempts(R"([{"applied":true,"n":1},{"applied":false,"n":1}])", "*.n"),
+            R"([{"applied":true,"n":1}])");
 }
 
 }  // namespace

@@ -44,6 +44,16 @@ TEST(HttpPages, ids_tell_a_row_that_is_repeated_from_a_duplicate) {
   EXPECT_EQ(joiner.join({{1, 2}, {2, 1}}, joiner.version(), {7, 8, 8, 9}), (Value::List{1, 2, 1}));
 }
 
+TEST(HttpPages, a_duplicate_may_keep_its_id) {
+  PageJoiner joiner;
+  EXPECT_EQ(joiner.join({{1, 1}, {2}}, joiner.version(), {7, 7, 8}), (Value::List{1, 1, 2}));
+  const auto read = [&] {
+    return joiner.join({{1, 2}, {2, 3}, {1}}, joiner.version(), {7, 8, 8, 9, 7});
+  };
+  EXPECT_EQ(read(), (Value::List{1, 2, 3}));  // the list may have changed between its pages
+  EXPECT_EQ(read(), (Value::List{1, 2, 3, 1}));
+}
+
 TEST(HttpPages, a_cursor_may_include_its_own_row) {
   PageJoiner joiner;
   for (int read = 0; read < 3; ++read) {

@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# A script that skips every third item has lost it only if its result does not say so.
+run() { expect_exit "$1" faultrig run ./target.toml --faults none --duration 3s --settle 2s --rate 60 --seed 1 "${@:2}"; }
+sql() {  # sql EXIT_CODE RESULT [flag...]
+  run "$1" --set "client.enqueue=db: WITH new AS (INSERT INTO jobs SELECT {value} WHERE {value} % 3 > 0 RETURNING 1) \
+SELECT $2 FROM new" "${@:3}"
+}
+redis() {  # redis EXIT_CODE REFUSAL SUCCESS
+  run "$1" --set 'client.dequeue=cache: LPOP q' --set "client.enqueue=cache: EVAL \"if ARGV[1] % 3 == 0 then return $2 end \
+local length = redis.call('rpush', 'q', ARGV[1]) return $3\" 0 {value}"
+}
+sql 2 'count(*) = 1'
+expect_output 'like .false. are successes.*raise an error'
+sql 0 "json_build_object('ok', count(*) = 1)" --set client.enqueue_answer=ok
+sql 1 'count(*) >= 0'
+grep -q 'INSERT INTO jobs' runs/latest/story.txt || fail "the report does not quote the statement"
+redis 2 0 length
+redis 2 nil 1
+redis 2 429 200
+redis 1 1 1
+redis 0 "redis.error_reply('full')" 1
