@@ -59,14 +59,26 @@ bool marks_failed_attempt(const Value::Field& field) {
          strings::is_among(strings::lower_case(field.second.as_string()), statuses_without_effect);
 }
 
-// Returns a test for rows of this list. Unless some are applied, the others may just be waiting.
+// Such as "payment_status": "card_declined" or "paid": false, at any depth.
+bool may_mark_failed_attempt(const Value::Field& field) {
+  constexpr std::string_view effects[] = {"applied", "paid", "charged", "captured"};
+  if (field.second.is_map())
+    return std::ranges::any_of(field.second.as_map(), may_mark_failed_attempt);
+  const std::string name = strings::lower_case(field.first);
+  if (field.second == Value(false)) return strings::is_among(name, effects);
+  return (name.ends_with("status") || name.ends_with("state")) && field.second.is_string() &&
+         strings::contains_any(strings::lower_case(field.second.as_string()),
+                               {"failed", "failure", "error", "declined", "rejected"});
+}
+
+// Returns a test for the rows of this list. An uncertain mark counts only if some row lacks it.
 auto failed_attempt_test(const Value::List& rows) {
-  const bool has_applied_row = std::ranges::any_of(rows, [](const Value& row) {
-    return row.is_map() && row.field_or_nil("applied") == Value(true);
-  });
-  return [has_applied_row](const Value& row) {
-    return row.is_map() && (std::ranges::any_of(row.as_map(), marks_failed_attempt) ||
-                            (has_applied_row && row.field_or_nil("applied") == Value(false)));
+  const auto may_have_failed = [](const Value& row) {
+    return row.is_map() && std::ranges::any_of(row.as_map(), may_mark_failed_attempt);
+  };
+  return [=, do_rows_differ = !std::ranges::all_of(rows, may_have_failed)](const Value& row) {
+    return (row.is_map() && std::ranges::any_of(row.as_map(), marks_failed_attempt)) ||
+           (do_rows_differ && may_have_failed(row));
   };
 }
 

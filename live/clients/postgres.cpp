@@ -29,6 +29,7 @@
 #define PQfinish FAULTRIG_LAZY(pq, PQfinish)
 #define PQflush FAULTRIG_LAZY(pq, PQflush)
 #define PQfreemem FAULTRIG_LAZY(pq, PQfreemem)
+#define PQfname FAULTRIG_LAZY(pq, PQfname)
 #define PQftype FAULTRIG_LAZY(pq, PQftype)
 #define PQgetResult FAULTRIG_LAZY(pq, PQgetResult)
 #define PQgetisnull FAULTRIG_LAZY(pq, PQgetisnull)
@@ -285,6 +286,12 @@ class PostgresSession final : public SqlSession {
     told.is_query = told.is_query || status == PGRES_TUPLES_OK;
     for (const char digit : changed) {
       told.changed = told.changed * 10 + static_cast<std::uint64_t>(digit - '0');
+    }
+    if (::PQnfields(&result) > 0) {
+      const std::string_view name = ::PQfname(&result, 0);
+      const std::size_t begin = told.rows.size();
+      if (!name.starts_with("pg_") && name != "set_config")
+        told.results.push_back({begin, begin + static_cast<std::size_t>(::PQntuples(&result))});
     }
     for (int row = 0; row < ::PQntuples(&result); ++row) {
       std::vector<std::string>& fields = told.rows.emplace_back();

@@ -150,6 +150,16 @@ class RawSqlConversation final : public ProtocolSession {
       }
       rows.emplace_back(std::move(fields));
     }
+    if (const Value* const wanted = body.find(wanted_results);
+        wanted != nullptr && !result.results.empty()) {
+      Value::List picked;
+      for (const SqlRows::Range& range : result.results) {
+        if (*wanted == Value("last")) picked.clear();
+        for (std::size_t row = range.begin; row < range.end; ++row)
+          picked.push_back(std::move(rows[row]));
+      }
+      rows = std::move(picked);
+    }
     return Value::map({{"type", type_of_answer(body)},
                        {"rows", Value(std::move(rows))},
                        {"changed", result.changed}});

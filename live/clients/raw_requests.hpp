@@ -19,6 +19,9 @@ namespace faultrig::live {
 
 // With this field, an SQL request is malformed unless its statement has a result set.
 inline constexpr const char* must_be_query = "must_be_query";
+// A field of an SQL request. With "all", the rows come from all statements that return data, which
+// a call such as pg_notify() does not. With "last", they come from the last of those.
+inline constexpr const char* wanted_results = "wanted results";
 
 // Turns strings that are integers into numbers, also within lists.
 Value with_numbers(const Value& value);

@@ -119,12 +119,15 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
     numbers.emplace(name, fmt::format("${}", numbers.size() + 1));
   const std::string sql = substitute(with_braces_escaped(text), numbers);
   expect_unquoted(sql, names, dialect);
-  route.encode = [sql, names, type](const Value& request) {
+  const bool is_list = reads_list(settings.workload, type);
+  route.encode = [sql, names, type, is_list](const Value& request) {
     Value::List values;
     for (const std::string& name : names) values.push_back(request.field_or_nil(name));
-    return Value::map({{"type", type}, {"sql", sql}, {"params", std::move(values)}});
+    return Value::map({{"type", type},
+                       {"sql", sql},
+                       {"params", std::move(values)},
+                       {wanted_results, is_list ? "all" : "last"}});
   };
-  const bool is_list = reads_list(settings.workload, type);
   const bool may_aggregate =
       is_list && !settings.options.has(type + "_answer") &&
       strings::contains_any(strings::lower_case(text), {"agg(", "group_concat(", "array("});

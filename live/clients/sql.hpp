@@ -37,6 +37,12 @@ struct SqlRows {
   std::uint64_t changed = 0;                   // rows that the statement changed
   std::vector<SqlType> types = {};             // of all fields, row by row
   bool is_query = false;                       // the statement has a result set, which may be empty
+  // The part of `rows` that one of several statements returned.
+  struct Range {
+    std::size_t begin = 0, end = 0;
+  };
+  // Only for PostgreSQL. Calls such as pg_notify() and set_config() are left out.
+  std::vector<Range> results = {};
 };
 
 // Thrown if the database rejected a statement and thus its transaction, which had no effect.

@@ -60,7 +60,9 @@ bool grades_every_row(const std::string& sql, const Value& row) {
   const std::string text = strings::lower_case(sql);
   const std::string columns = text.substr(0, text.find("from"));
   return !row.as_list().empty() && row.as_list().back().kind() == Value::Kind::boolean &&
-         strings::contains_any(columns, {"=", "<", " > ", ")>"}) && !filter.matches_line(text);
+         strings::contains_any(columns, {"=", "<", " > ", ")>"}) &&
+         (!filter.matches_line(text) ||
+          (strings::contains(columns, "count(") && !strings::contains(text, "having")));
 }
 
 // Such as WITH gone AS (DELETE FROM orders RETURNING id) SELECT ..., which passes for a query.

@@ -74,7 +74,13 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_dequeued_ids,
                              explain_by_soft_deletes,
                              explain_by_cursor,
-                             explain_by_pairs}) {
+                             explain_by_pairs,
+                             explain_by_extra_rows,
+                             explain_by_constant_column,
+                             explain_by_open_transaction,
+                             explain_by_unseen_updates,
+                             explain_by_shared_idempotency_key,
+                             explain_by_missing_id}) {
     const std::string explanation = explain(invalid);
     if (explanation.empty()) continue;
     return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);

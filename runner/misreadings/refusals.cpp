@@ -163,7 +163,29 @@ std::map<std::string, ResponseGroup> groups_by_mark(const std::string& f, const 
     if (is_result) by_result[response.result].push_back(&response);
   }
   if (by_result.size() <= max_result_codes) by_mark.merge(by_result);
+  // Refusals may differ from each other, and share only that they have a word which most lack.
+  std::set<const SuccessResponse*> unusual;
+  for (const auto& [mark, group] : by_mark) {
+    if (2 * group.size() < run.responses().at(f).size()) unusual.insert(group.begin(), group.end());
+  }
+  if (!unusual.empty()) by_mark[""].assign(unusual.begin(), unusual.end());
   return by_mark;
+}
+
+// Groups responses by the field that shows their success, where it is 0, a word or an empty list.
+std::map<std::string, ResponseGroup> groups_by_sign(const std::string& f, const InvalidRun& run) {
+  const std::string path = run.client().text(f + "_answer", "");
+  std::map<std::string, ResponseGroup> by_sign;
+  for (const SuccessResponse& response : run.responses().at(f)) {
+    const auto sign = response.fields.lower_bound(path);
+    if (sign == response.fields.end() || !sign->first.starts_with(path)) {
+      if (strings::contains(response.text, "[]")) by_sign["[]"].push_back(&response);
+    } else if (sign->first == path && sign->second != Value(true)) {
+      const std::string text = sign->second.to_string();
+      if (text.find_first_of("123456789") == text.npos) by_sign[text].push_back(&response);
+    }
+  }
+  return by_sign;
 }
 
 // The fields in which APIs put a code or a message, unless they say that all is well.
@@ -292,9 +314,9 @@ std::string explain_by_refusals(const InvalidRun& run) {
   std::vector<ResponseGroup> groups;
   std::set<ResponseGroup> known;
   for (const auto& [f, responses] : run.responses()) {
-    const bool is_http = responses.front().result.empty();
-    if (!is_update_kind(f) || (is_http && names_sign_of_success(run, f))) continue;
-    for (auto& [mark, group] : groups_by_mark(f, run)) {
+    if (!is_update_kind(f)) continue;
+    const bool has_sign = responses.front().result.empty() && names_sign_of_success(run, f);
+    for (auto& [mark, group] : has_sign ? groups_by_sign(f, run) : groups_by_mark(f, run)) {
       if (group.size() == responses.size() || are_all_retries(group, retries)) continue;
       if (promises_work(*group.front()) || confirms_update(*group.front(), run)) continue;
       const auto grants_lock = [](const SuccessResponse* one) {
@@ -322,7 +344,7 @@ std::string explain_by_refusals(const InvalidRun& run) {
     const std::string remedy =
         !group.front()->result.empty()
             ? fmt::format("if so, have `client.{}` raise an error when it declines", f)
-        : f == "acquire"
+        : f == "acquire" || names_sign_of_success(run, f)
             ? "if so, have the server decline with status 409, or use a client program"
             : fmt::format("name the field that shows success in `client.{}_answer`", f);
     return fmt::format("{}, but they may be refusals; {}", describe_group(group, run), remedy);

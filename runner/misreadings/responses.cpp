@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/built_in_checks.hpp"
 #include "checkers/guarded_check.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/quoted_integer.hpp"
@@ -60,6 +61,12 @@ std::vector<Operation> InvalidRun::copy_of_operations() const {
 
 bool InvalidRun::is_violated(std::string_view checker) const {
   return std::ranges::count(violated_, checker, &Checker::name) > 0;
+}
+
+bool InvalidRun::shows_no_update() const {
+  return std::ranges::any_of(run_.judgement.verdicts, [](const Verdict& verdict) {
+    return verdict.checker == checks::activity && verdict.why.cause == UnknownCause::nothing_shown;
+  });
 }
 
 Validity InvalidRun::recheck(const std::vector<Operation>& operations) const {

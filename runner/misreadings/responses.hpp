@@ -50,6 +50,8 @@ class InvalidRun {
     return record().faults.empty() ||
            operation_of(response).complete_time < record().faults.front().started;
   }
+  // Returns whether no response showed the effect of any update.
+  bool shows_no_update() const;
   // The worst verdict that the violated checkers give these operations.
   Validity recheck(const std::vector<Operation>& operations) const;
 
@@ -60,6 +62,8 @@ class InvalidRun {
   std::map<std::string, std::vector<SuccessResponse>> responses_;
 };
 
+// Returns "select" for the request "db: SELECT ...", and "" if it does not go to another service.
+std::string command_of_request(const InvalidRun& run, const std::string& f);
 // Returns whether requests of this kind go to a script or a function. The user's own code then
 // makes up the result, so no protocol says what it means.
 bool has_own_result(const InvalidRun& run, const std::string& f);
@@ -176,5 +180,19 @@ std::string explain_by_pairs(const InvalidRun& run);
 // Returns an explanation if the read is a Redis scan, which returns one page, or a range that is
 // off by one.
 std::string explain_by_cursor(const InvalidRun& run);
+// Returns an explanation if a statement returned several rows or items where one value is expected.
+std::string explain_by_extra_rows(const InvalidRun& run);
+// Returns an explanation if the first column of a result never changes, while another one does.
+std::string explain_by_constant_column(const InvalidRun& run);
+
+// Returns advice if no update had a visible effect and its request suggests why, and otherwise "".
+// See wrong_requests.cpp.
+std::string explain_by_unseen_updates(const InvalidRun& run);
+// Returns advice if an SQL request has a BEGIN without a COMMIT, and otherwise "".
+std::string explain_by_open_transaction(const InvalidRun& run);
+// Returns advice if the idempotency header of a request for a key lacks {key}, and otherwise "".
+std::string explain_by_shared_idempotency_key(const InvalidRun& run);
+// Returns advice if responses hold nothing that could be an ID or a token, and otherwise "".
+std::string explain_by_missing_id(const InvalidRun& run);
 
 }  // namespace faultrig

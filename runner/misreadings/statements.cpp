@@ -2,23 +2,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
 #include "harness/run/operation_errors.hpp"
 #include "runner/misreadings/responses.hpp"
 
 namespace faultrig {
 namespace {
-
-// Returns "select" for the request "db: SELECT ...", and "" if it does not go to another service.
-std::string command_of_request(const InvalidRun& run, const std::string& f) {
-  const std::string request = strings::lower_case(run.client().text(f, ""));
-  const auto words = strings::words(request);
-  return words.size() > 1 && words[0].ends_with(':') ? std::string(words[1]) : "";
-}
 
 bool reads_elements(const InvalidRun& run) {
   const std::string& workload = run.record().plan.workload;
@@ -31,6 +26,12 @@ bool was_declined_by_result(const Operation& one) {
 }
 
 }  // namespace
+
+std::string command_of_request(const InvalidRun& run, const std::string& f) {
+  const std::string request = strings::lower_case(run.client().text(f, ""));
+  const auto words = strings::words(request);
+  return words.size() > 1 && words[0].ends_with(':') ? std::string(words[1]) : "";
+}
 
 bool has_own_result(const InvalidRun& run, const std::string& f) {
   const std::string command = command_of_request(run, f);
@@ -113,6 +114,50 @@ std::string explain_by_silent_transfers(const InvalidRun& run) {
                    : "";
 }
 
+std::string explain_by_extra_rows(const InvalidRun& run) {
+  for (const auto& [f, responses] : run.responses()) {
+    const bool reads_one =
+        f == "read" && !reads_elements(run) && run.record().plan.workload != "bank";
+    const std::string request = strings::lower_case(run.client().text(f, ""));
+    if (f != "dequeue" && (!reads_one || strings::contains(request, " desc"))) continue;
+    const std::string command = command_of_request(run, f);
+    const auto words = strings::words(request);
+    const bool pops_several = strings::contains(command, "pop") && !command.starts_with('b') &&
+                              command != "rpoplpush" && words.size() == 4 && words.back() != "1";
+    const auto has_several_rows = [](const SuccessResponse& one) {
+      return one.result.ends_with(" rows)") && one.result != "(0 rows)";
+    };
+    if (pops_several || std::ranges::any_of(responses, has_several_rows)) {
+      return fmt::format(
+          "`client.{}` returns several {}, but only the first counts; have it return one", f,
+          pops_several ? "items" : "rows");
+    }
+  }
+  return "";
+}
+
+std::string explain_by_constant_column(const InvalidRun& run) {
+  for (const auto& [f, responses] : run.responses()) {
+    if (f != "read" && f != "generate" && f != "acquire") continue;
+    std::map<std::optional<Value>, const SuccessResponse*> first_rows;  // by key
+    bool is_constant = true, do_rows_differ = false;
+    for (const SuccessResponse& row : responses) {
+      const Operation& one = run.operation_of(row);
+      if (!row.result.starts_with('[') || one.output.is_list()) continue;
+      const SuccessResponse& first = *first_rows.try_emplace(one.key, &row).first->second;
+      is_constant = is_constant && one.output == run.operation_of(first).output;
+      do_rows_differ = do_rows_differ || row.result != first.result;
+    }
+    if (is_constant && do_rows_differ) {
+      return fmt::format(
+          "only the first column of `client.{}` counts, and it never changes in rows such as {}; "
+          "return nothing but the value",
+          f, shown(first_rows.begin()->second->result));
+    }
+  }
+  return "";
+}
+
 std::string explain_by_pairs(const InvalidRun& run) {
   const bool returns_pairs =
       command_of_request(run, "read") == "hgetall" ||
@@ -127,7 +172,7 @@ std::string explain_by_cursor(const InvalidRun& run) {
   const std::string request = run.client().text("read", ""),
                     command = command_of_request(run, "read");
   if ((command == "lrange" || command == "zrange") &&
-      (request.ends_with(" 1 -1") || request.ends_with(" 0 -2"))) {
+      strings::contains_any(request + " ", {" 1 -1 ", " 0 -2 "})) {
     return "`client.read` leaves out the first or the last element; use the range 0 -1";
   }
   return command_of_request(run, "read").ends_with("scan")

@@ -34,5 +34,12 @@ TEST(ErrorBodies, a_row_that_is_not_applied_has_failed_only_beside_applied_ones)
             R"([{"applied":true,"n":1}])");
 }
 
+TEST(ErrorBodies, a_row_may_have_its_own_words_for_a_failure) {
+  for (const std::string mark : {R"("paid":false)", R"("paymentStatus":"CARD_DECLINED")",
+                                 R"("attributes":{"status":"failed"})"}) {
+    EXPECT_EQ(without_failed_attempts(R"([{"n":1},{"n":1,)" + mark + "}]", "*.n"), R"([{"n":1}])");
+  }
+}
+
 }  // namespace
 }  // namespace faultrig::live

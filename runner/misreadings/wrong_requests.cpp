@@ -1,0 +1,102 @@
+// Readings under which a request template could never have done what its workload expects.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+
+#include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
+#include "runner/misreadings/responses.hpp"
+
+namespace faultrig {
+namespace {
+
+// As in "POST /orders id={element}".
+bool sends_form_as_json(const InvalidRun& run, const std::string& f) {
+  const std::string request = run.client().text(f, "");
+  const auto words = strings::words(request);
+  const bool names_service = !command_of_request(run, f).empty();
+  if (words.size() != (names_service ? 4U : 3U) || run.client().has(f + "_headers")) return false;
+  return words.back().find('=') < words.back().find_first_of("{[\"<") &&
+         (names_service || !(run.client().has("content_type") || run.client().has("headers")));
+}
+
+bool is_redirect_response(const SuccessResponse& response) {
+  const auto words = strings::words(response.text);
+  return words.size() > 1 && words[1].starts_with('3');
+}
+
+}  // namespace
+
+std::string explain_by_unseen_updates(const InvalidRun& run) {
+  if (!run.shows_no_update()) return "";
+  const std::string read = run.record().plan.workload == "queue" ? "dequeue" : "read";
+  for (const auto& [f, responses] : run.responses()) {
+    if (f == read) continue;
+    const bool is_http = !responses.front().text.empty();
+    std::string cause;
+    if (is_http && sends_form_as_json(run, f)) {
+      cause = fmt::format("its form is sent as JSON; set `Content-Type` in `client.{}_headers`", f);
+    } else if (is_http && std::ranges::all_of(responses, is_redirect_response)) {
+      cause = "each was redirected; check with faultrig try that this is not to a login page";
+    } else if (!responses.front().result.empty() && !has_own_result(run, f) &&
+               run.record().nodes.size() == 1) {
+      cause = fmt::format(
+          "it goes straight to the database; check that `client.{}` has the same key or table",
+          read);
+    }
+    if (!cause.empty()) return fmt::format("no `{}` had a visible effect, and {}", f, cause);
+  }
+  return "";
+}
+
+std::string explain_by_open_transaction(const InvalidRun& run) {
+  for (const auto& [f, responses] : run.responses()) {
+    const std::string command = command_of_request(run, f);
+    const std::string request =
+        strings::lower_case(strings::trim(run.client().text(f, ""), " \t\r\n;"));
+    const bool ends = strings::contains_any(request + ";",
+                                            {"commit;", "commit ", "commit\n", "rollback", "end;"});
+    if ((command.starts_with("begin") || command == "start") && !ends)
+      return fmt::format("`client.{}` begins a transaction and leaves it open; add COMMIT", f);
+  }
+  return "";
+}
+
+std::string explain_by_shared_idempotency_key(const InvalidRun& run) {
+  for (const auto& [f, responses] : run.responses()) {
+    const auto headers = run.client().entries().find(f + "_headers");
+    if (headers == run.client().entries().end() || !headers->second.value.is_map() ||
+        !run.operation_of(responses.front()).key)
+      continue;
+    for (const auto& [name, value] : headers->second.value.as_map()) {
+      if (strings::contains(strings::lower_case(name), "idempoten") &&
+          !strings::contains(value.to_string(), "{key}")) {
+        return fmt::format(
+            "`{}` requests for different keys share their `{}`; put {{key}} into that header", f,
+            shown(name));
+      }
+    }
+  }
+  return "";
+}
+
+std::string explain_by_missing_id(const InvalidRun& run) {
+  const std::string acquire = command_of_request(run, "acquire");
+  if (run.responses().contains("acquire") && acquire.ends_with("setnx"))
+    return "`client.acquire` returns no fencing token; use a script that returns a growing number";
+  if (!run.responses().contains("generate")) return "";
+  const std::vector<SuccessResponse>& responses = run.responses().at("generate");
+  const Value& first = run.operation_of(responses.front()).output;
+  const auto is_same = [&](const SuccessResponse& one) {
+    return run.operation_of(one).output == first;
+  };
+  if (!first.is_map() || first.to_string().find_first_of("0123456789") != std::string::npos ||
+      !std::ranges::all_of(responses, is_same))
+    return "";
+  return fmt::format(
+      "every response was {}, which holds no ID; if the ID is in a header, use a client program",
+      shown(first.to_string()));
+}
+
+}  // namespace faultrig
