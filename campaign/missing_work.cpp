@@ -214,8 +214,7 @@ std::string finished_worker(const RunRecord& record, const Arrivals& arrivals) {
       std::ranges::any_of(arrivals.requests, is_done_after_fault)) {
     return "";
   }
-  const auto warning = std::ranges::find_if(
-      record.warnings, [](const std::string& text) { return text.ends_with(job_finished_early); });
+  const auto warning = std::ranges::find_if(record.warnings, is_about_job_under_load);
   return warning == record.warnings.end() ? "" : *warning;
 }
 

@@ -258,6 +258,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     });
     const bool serves_updates = std::ranges::count(refused, Outcome::ok, &Operation::outcome) > 0;
     std::erase_if(refused, [&](const Operation& one) { return serves_updates && one.f != "read"; });
+    is_slow = is_slow || may_be_too_slow(operations, refused, record.plan.timeout);
     verdict.reasons.push_back(
         fmt::format("{} had served before the faults, like every node with clients, but served "
                     "none of {} in the {}: {}",

@@ -513,6 +513,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     doubt_unreadable_nodes(history.operations(), record, service);
     doubt_malformed_values(history.operations(), record, service);
     doubt_stopped_updates(history.operations(), record, service);
+    doubt_broken_replicas(history.operations(), record, service);
     doubt_failed_storage(history.operations(), record, service);
     doubt_lasting_errors(history.operations(), record, service);
     doubt_flapping_reads(history.operations(), record, service);

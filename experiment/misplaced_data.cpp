@@ -28,6 +28,7 @@ bool may_hold_data(const fs::path& name) {
   constexpr std::string_view settings[] = {"pid", "config", "settings"};
   const std::string stem = name.stem(), extension = name.extension();
   if (strings::is_among(extension, other_kinds) || strings::is_among(stem, settings)) return false;
+  if (name == "app.log" || name == "application.log") return false;
   return extension != ".log" ||
          !strings::contains_any(
              stem, {"server", "error", "access", "stdout", "output", "stderr", "debug", "console"});
@@ -97,17 +98,18 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
     return folder.path() / "nodes" / node.name / name;
   };
   // A broker's data may be misplaced although the database beside it has some. The services that
-  // call others need no data of their own.
+  // call others need no data of their own, so only a file that is named like a database counts.
   for (const Service& service : manifest.services) {
-    if (service.gets_clients || !service.depends_on.empty() || !service.recipe.empty() ||
-        !service.node.ready_when_port_accepts) {
-      continue;
-    }
+    if (!service.recipe.empty()) continue;
+    const bool is_store =
+        !service.gets_clients && service.depends_on.empty() && service.node.ready_when_port_accepts;
     for (const NodeName& name : replica_names(service)) {
       const fs::path node = folder.path() / "nodes" / name;
       std::error_code missing;
       if (fs::exists(node / discarded_file_note, missing) && !has_data(node / "data", manifest)) {
-        record.discarded_file = read_file(node / discarded_file_note);
+        const std::string file = read_file(node / discarded_file_note);
+        if (is_store || strings::contains_any(file, {".db", ".sqlite"}))
+          record.discarded_file = file;
       }
     }
   }

@@ -154,6 +154,35 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
   }
 }
 
+void doubt_broken_replicas(std::span<const Operation> operations, const RunRecord& record,
+                           Verdict& verdict) {
+  if (!is_users_random_load(record)) return;
+  struct Updates {
+    bool has_success = false;
+    std::vector<const Operation*> errors;  // outside of faults
+  };
+  const FaultWindows faults(record.faults);
+  std::map<std::string, Updates> by_node;
+  for (const Operation& update : operations) {
+    if (!role_of(update.f).changes) continue;
+    Updates& updates = by_node[update.node];
+    updates.has_success = updates.has_success || update.outcome == Outcome::ok;
+    if (is_broken_node(update) && !faults.contains(update.invoke_time))
+      updates.errors.push_back(&update);
+  }
+  if (std::ranges::none_of(by_node, [](const auto& one) { return one.second.has_success; })) return;
+  for (const NodeRecord& node : record.nodes) {
+    const Updates& updates = by_node[node.name];
+    if (node.service.empty() || updates.has_success || updates.errors.size() < min_failed_updates)
+      continue;
+    return add_doubt(
+        verdict, {UnknownCause::undecided},
+        fmt::format("no update ever succeeded on {}, unlike on other nodes; the last ended with {}",
+                    node.name,
+                    printable(error_for_users(updates.errors.back()->error.value_or("")))));
+  }
+}
+
 void doubt_failed_storage(std::span<const Operation> operations, const RunRecord& record,
                           Verdict& verdict) {
   const auto is_disk_fault = [](const FaultRecord& fault) {

@@ -16,6 +16,10 @@ namespace faultrig {
 void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict);
 
+// Makes the verdict unknown if one replica of an application only ever gives updates status 500.
+void doubt_broken_replicas(std::span<const Operation> operations, const RunRecord& record,
+                           Verdict& verdict);
+
 // Makes the verdict unknown if, without any disk fault, a read reports damaged data, or the last
 // updates get status 507 for another reason than a full store. Later writes may hide the former.
 void doubt_failed_storage(std::span<const Operation> operations, const RunRecord& record,

@@ -51,6 +51,7 @@
 #include "runner/program_target.hpp"
 #include "runner/progress.hpp"
 #include "runner/read_logs.hpp"
+#include "runner/service_mistakes.hpp"
 #include "runner/service_startup.hpp"
 #include "runner/transcript_writer.hpp"
 #include "runner/unread_count.hpp"
@@ -179,6 +180,7 @@ class LiveRunner final : public InProcessRunner {
     }
     if (run.judgement.validity == Validity::invalid && has_user_setup(plan, experiment.manifest)) {
       doubt_idle_workers(run, experiment.manifest);
+      doubt_service_mistakes(run, experiment.manifest);
       doubt_unread_count(run);
       doubt_list_mistakes(run);
     }

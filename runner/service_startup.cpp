@@ -17,6 +17,11 @@ namespace {
 
 constexpr std::size_t max_ready_line = 1 << 16;
 constexpr std::uint64_t max_startup_bytes = 64 << 20;
+constexpr const char* unawaited_job_advice =
+    "remove `restart = false` if it is a worker, or have the services that need it depend on it";
+constexpr const char* undeclared_job_advice =
+    "set `restart = false` so that others wait for it, or remove it from their `depends_on` if it "
+    "is a worker";
 
 std::string missing_sign_of_readiness(const TargetManifest& node) {
   return node.ready_command.empty()
@@ -25,6 +30,10 @@ std::string missing_sign_of_readiness(const TargetManifest& node) {
 }
 
 }  // namespace
+
+bool is_about_job_under_load(const std::string& warning) {
+  return warning.ends_with(unawaited_job_advice) || warning.ends_with(undeclared_job_advice);
+}
 
 ServiceStartup::ServiceStartup(Cluster& cluster, const TargetManifest& manifest,
                                const RunFolder& folder,
@@ -76,13 +85,16 @@ void ServiceStartup::note_in(RunRecord& record) {
           std::erase(fault.targets, job.name);
       }
     }
-    if (has_dependents(*job.service) || job.finished <= record.ready ||
+    const bool is_declared = !job.service->node.failures.restarts;
+    if ((is_declared && has_dependents(*job.service)) || job.finished <= record.ready ||
         job.finished > record.main_ended)
       continue;
     const bool is_early = record.faults.empty() || job.finished < record.faults.front().started;
     record.warnings.push_back(
         fmt::format("{} exited with status 0 at {}; {}", job.name, seconds(job.finished),
-                    is_early ? job_finished_early : "it has `restart = false`, so it stayed down"));
+                    !is_declared ? undeclared_job_advice
+                    : is_early   ? unawaited_job_advice
+                                 : "it has `restart = false`, so it stayed down"));
   }
 }
 

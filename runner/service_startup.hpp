@@ -21,8 +21,8 @@
 
 namespace faultrig {
 
-// How the warning ends if a one-shot job finished under load and before the first fault.
-inline constexpr const char* job_finished_early = "remove `restart = false` if it is a worker";
+// Returns whether a warning says that a one-shot job finished under load, before the first fault.
+bool is_about_job_under_load(const std::string& warning);
 
 class ServiceStartup final : public ForwardingCluster, public RunObserver {
  public:

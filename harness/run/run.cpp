@@ -580,7 +580,7 @@ class RunInProgress {
     if (!record_.recovery || !record_.connected || watch_.is_stopped()) return false;
     const bool has_failed_progress = record_.progress && !record_.progress->reached;
     const auto is_down = [&](const NodeName& node) {
-      return !why_down(parts_.cluster, node).empty();
+      return !why_down(parts_.cluster, node).empty() && !parts_.supervisor->is_between_runs(node);
     };
     return !has_failed_progress && !parts_.supervisor->has_corrupted_data() &&
            std::ranges::none_of(parts_.cluster.nodes(), is_down);
@@ -619,6 +619,10 @@ class RunInProgress {
       return {};
     }
     std::vector<NodeName> nodes = reads_.refusing_since(*record_.connected, nodes_with_clients());
+    // Its reads may also hang while its updates work.
+    if (nodes.empty() && updates_.have_all_served() &&
+        responsiveness_.silent_since(*record_.connected).empty())
+      nodes = reads_.silent_since(*record_.connected);
     if (!nodes.empty()) return nodes;
     return responsiveness_.refusing_since(*record_.connected, nodes_with_clients());
   }

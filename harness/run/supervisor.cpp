@@ -78,10 +78,14 @@ Supervisor::Supervisor(Cluster& cluster, const TargetManifest& manifest, const R
       if (replicas_among({name}, service.name).empty()) continue;
       node.is_service = true;
       node.has_dependencies = !service.depends_on.empty();
-      node.works_in_background = is_background_worker(manifest, service);
+      // Others may depend on a service without a port, but only for the order of their starts.
+      const bool takes_no_calls = !service.gets_clients && !service.node.ready_when_port_accepts &&
+                                  service.node.failures.restarts;
+      node.works_in_background = takes_no_calls || is_background_worker(manifest, service);
       node.may_restart = service.node.failures.restarts;
       node.may_be_job = service.node.command.empty() && !service.gets_clients;
-      node.is_worker = node.may_be_job || !service.node.ready_when_port_accepts;
+      node.is_worker =
+          node.may_be_job || node.works_in_background || !service.node.ready_when_port_accepts;
     }
     if (logs == nullptr) continue;
     node.log_file.emplace(logs->file("nodes") / name / "log.txt", CrashScanner::max_line_length);
@@ -479,8 +483,13 @@ void Supervisor::schedule_restart(Node& node, ExitCause cause, Duration lifetime
   node.backoff =
       lifetime < min_lifetime ? std::clamp(node.backoff * 2, min_backoff, limit) : first_backoff;
   node.restart_at = clock_() + node.backoff;
-  node.probation =
-      failed_to_start ? lifetime + std::min(lifetime, max_backoff) + max_backoff / 4 : Duration{};
+  // A server may also serve for a moment after each restart, and then fail again.
+  const bool failed_soon = node.is_service && !node.is_worker && node.is_restarted &&
+                           !exits_on_purpose && cause == ExitCause::unexplained &&
+                           lifetime < max_backoff;
+  node.probation = failed_to_start || failed_soon
+                       ? lifetime + std::min(lifetime, max_backoff) + max_backoff / 4
+                       : Duration{};
 }
 
 // The process is about to be killed or replaced. It may have died on its own just before.

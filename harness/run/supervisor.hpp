@@ -91,6 +91,8 @@ class Supervisor final : public ForwardingCluster,
   bool is_restarting() const;
   // Returns when the node's current process was started, unless it is the first one.
   std::optional<Time> last_restart(const NodeName& node);
+  // Returns whether the node is a worker whose last exit had status 0, so that it may be down.
+  bool is_between_runs(const NodeName& node) { return node_named(node).is_between_runs; }
   void stop_restarting() { restarts_ = false; }  // workers are still restarted
   // A process may stop serving on purpose after its disk calls have failed. This restarts each such
   // process of a live run, and returns whether there was one. Call it before blaming the system.

@@ -18,6 +18,11 @@ constexpr int too_many_requests = 429;
 bool is_out_of_capacity(const Event& event) {
   const std::string error = strings::lower_case(event.error.value_or(""));
   if (http_status_in(error) == too_many_requests) return false;
+  // An internal queue empties by itself, and a service for quotas may merely be out of reach.
+  if (event.f != "enqueue" &&
+      strings::contains_any(error, {"queue is full", "buffer is full", "channel is full"}))
+    return false;
+  if (strings::contains_any(error, {"quota service", "quota server"})) return false;
   return strings::contains_any(error, {": status 507", "quota", "space exceeded", "maxmemory"}) ||
          (strings::contains(error, "is full") && !mentions_leakable_resource(error));
 }

@@ -19,3 +19,20 @@ redis 2 nil 1
 redis 2 429 200
 redis 1 1 1
 redis 0 "redis.error_reply('full')" 1
+
+# A value comes from the last statement with data.
+take='DELETE FROM jobs WHERE n IN (SELECT n FROM jobs LIMIT 1 FOR UPDATE) RETURNING n'
+run 0 --set "client.dequeue=db: SELECT pg_advisory_xact_lock(1); SELECT -1; $take; SELECT pg_notify('done', '')"
+ids=(-w unique_ids --set)
+run 1 "${ids[@]}" "client.generate=db: SELECT txid_current(); SELECT txid_current() / 2"
+
+mistake() { run 2 "${@:2}"; expect_output "$1"; }
+mistake 'first column' "${ids[@]}" 'client.generate=db: SELECT 1, txid_current()'
+mistake 'several rows' --set "client.dequeue=db: ${take/LIMIT 1/LIMIT 9}"
+mistake 'several items' --set 'client.enqueue=cache: RPUSH q {value}' --set 'client.dequeue=cache: LPOP q 9' \
+  --set 'client.dequeue_answer="0"'
+mistake 'add COMMIT' --set 'client.enqueue=db: BEGIN; INSERT INTO jobs VALUES ({value})'
+mistake 'no fencing token' -w lock --set 'client.acquire=cache: SETNX l{key} {owner}' \
+  --set "client.release=cache: EVAL \"return redis.call('del', KEYS[1])\" 1 l{key} {owner}"
+sed -i '/^services.cache/d' target.toml
+mistake 'same key or table' --set 'client.dequeue=db: DELETE FROM jobs WHERE n < 0 RETURNING n'

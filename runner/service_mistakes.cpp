@@ -1,0 +1,139 @@
+#include "runner/service_mistakes.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "checkers/built_in_checks.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
+#include "harness/plan/manifest_services.hpp"
+#include "runner/service_startup.hpp"
+
+namespace faultrig {
+namespace {
+
+bool precedes_first_fault(Time at, const RunRecord& record) {
+  return record.faults.empty() || at < record.faults.front().started;
+}
+
+bool is_worker_node(const NodeName& node, const TargetManifest& manifest) {
+  return std::ranges::any_of(manifest.services, [&](const Service& service) {
+    return !replicas_among({node}, service.name).empty() && is_background_worker(manifest, service);
+  });
+}
+
+bool fails_only_to_run(const JudgedRun& run) {
+  return std::ranges::all_of(run.judgement.verdicts, [](const Verdict& verdict) {
+    return verdict.validity != Validity::invalid || verdict.checker == checks::crashes ||
+           verdict.checker == checks::recovery;
+  });
+}
+
+// A job that resets or seeds the data under load explains early losses and foreign rows.
+std::string explain_by_late_job(const JudgedRun& run, const TargetManifest&) {
+  const auto warning = std::ranges::find_if(run.record.warnings, is_about_job_under_load);
+  if (warning == run.record.warnings.end()) return "";
+  const auto is_explained = [&](const Verdict& verdict) {
+    if (verdict.validity != Validity::invalid) return true;
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    if (broken == nullptr || broken->findings.empty()) return false;
+    const auto is_early = [&](const Operation& one) {
+      return precedes_first_fault(one.invoke_time, run.record);
+    };
+    const auto& first = broken->findings.front();
+    return !strings::contains(first.property, "duplicate") &&
+           (first.property == "unexpected" || std::ranges::any_of(first.operations, is_early));
+  };
+  if (!std::ranges::all_of(run.judgement.verdicts, is_explained)) return "";
+  return "the load began before a job had finished: " + *warning;
+}
+
+std::string explain_by_missing_setting(const JudgedRun& run, const TargetManifest& manifest) {
+  constexpr std::size_t min_deaths = 3;
+  const auto lacks_setting = [&](const Crash& crash) {
+    const std::string text =
+        strings::lower_case(crash.message + (crash.stack.empty() ? "" : crash.stack.front()));
+    const auto node = std::ranges::find(run.record.nodes, crash.node, &NodeRecord::name);
+    return node != run.record.nodes.end() && node->deaths.size() >= min_deaths &&
+           is_worker_node(crash.node, manifest) && precedes_first_fault(crash.at, run.record) &&
+           strings::contains_any(text, {"connection refused", "econnrefused", "enotfound",
+                                        "no such host", "name resolution", "service not known",
+                                        "environment variable", "<frozen os>", "/os.py"});
+  };
+  if (!run.record.crashes) return "";
+  const std::vector<Crash>& crashes = run.record.crashes->distinct;
+  if (crashes.empty() || !std::ranges::all_of(crashes, lacks_setting) || !fails_only_to_run(run))
+    return "";
+  return fmt::format(
+      "service {} kept dying, first without any fault, so check its `environment`: {}",
+      crashes.front().node, printable(crashes.front().message));
+}
+
+// A worker may exit at a limit of its own, or because another replica is the active one.
+std::string explain_by_intended_exits(const JudgedRun& run, const TargetManifest& manifest) {
+  if (!run.record.recovery || run.record.recovery->failed_starts.empty()) return "";
+  const std::vector<FailedStart>& failed = run.record.recovery->failed_starts;
+  const auto is_fine = [&](const Verdict& verdict) {
+    if (verdict.checker == checks::recovery) return verdict.reasons.size() == failed.size();
+    return verdict.validity == Validity::valid || verdict.checker == checks::faults;
+  };
+  const auto is_worker = [&](const FailedStart& one) { return is_worker_node(one.node, manifest); };
+  if (!std::ranges::all_of(failed, is_worker) ||
+      !std::ranges::all_of(run.judgement.verdicts, is_fine))
+    return "";
+  return fmt::format(
+      "service {} kept ending with {} after healing, but no work is missing; if it exits on "
+      "purpose, allow "
+      "that with `crashes.allow_status`",
+      failed.front().node, failed.front().exit);
+}
+
+std::string explain_by_emptied_folder(const JudgedRun& run, const TargetManifest& manifest) {
+  std::vector<std::string> errors;
+  if (run.record.crashes) {
+    for (const Crash& crash : run.record.crashes->distinct) errors.push_back(crash.message);
+  }
+  if (run.record.recovery) {
+    for (const FailedStart& failed : run.record.recovery->failed_starts)
+      errors.push_back(fmt::to_string(fmt::join(failed.log, " ")));
+  }
+  const auto misses_temporary_path = [](const std::string& error) {
+    const auto is_temporary = [](std::string_view path) {
+      return !strings::contains(path, "/nodes/") &&
+             (path.starts_with("/run/") || path.starts_with("/var/run/") ||
+              path.starts_with("/tmp/") || path.starts_with("/dev/shm/"));
+    };
+    return strings::contains(strings::lower_case(error), "no such file") &&
+           std::ranges::any_of(strings::words(error, " '\":"), is_temporary);
+  };
+  const bool has_setup =
+      !manifest.setup.empty() || std::ranges::any_of(manifest.services, [](const Service& one) {
+        return one.recipe.empty() && !one.node.setup.empty();
+      });
+  if (!has_setup || errors.empty() || !std::ranges::all_of(errors, misses_temporary_path) ||
+      !fails_only_to_run(run))
+    return "";
+  return fmt::format(
+      "`setup.command` runs once, but temporary folders are emptied at every start, so use "
+      "{{data}}: {}",
+      printable(errors.front()));
+}
+
+}  // namespace
+
+void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest) {
+  if (run.judgement.validity != Validity::invalid) return;
+  for (const auto explain : {explain_by_late_job, explain_by_missing_setting,
+                             explain_by_intended_exits, explain_by_emptied_folder}) {
+    const std::string explanation = explain(run, manifest);
+    if (!explanation.empty())
+      return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);
+  }
+}
+
+}  // namespace faultrig

@@ -1,0 +1,14 @@
+// Rules out that an anomaly comes from how the manifest declares its services.
+#pragma once
+
+#include "experiment/checked_run.hpp"
+#include "harness/plan/manifest.hpp"
+
+namespace faultrig {
+
+// Makes an invalid run unknown if one of these explains it: a job that ran under load, a worker
+// that lacks a setting, a worker that exits on purpose, or a setup that wrote to a temporary
+// folder.
+void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest);
+
+}  // namespace faultrig

@@ -1,0 +1,23 @@
+"""A set that skips every fourth element. The path says how its responses show that."""
+from json_http import serve
+
+items = []
+
+
+def route(method, path, item):
+    if method == "GET":
+        return 200, items[:]
+    if path in ("/login", "/id"):
+        return 302 if path == "/login" else 201, {"status": "created"}
+    stored, skipped = {
+        "/zero": (1, 0),
+        "/list": ([item], []),
+        "/words": ("done", "busy" if item % 8 else "full"),
+        "/lies": (1, 1),
+    }[path]
+    if item % 4:
+        items.append(item)
+    return 200, {"data": stored if item % 4 else skipped}
+
+
+serve(route)

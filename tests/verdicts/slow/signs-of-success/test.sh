@@ -1,0 +1,16 @@
+# shellcheck shell=bash
+# Naming the field that shows success does not turn its other values into acknowledgments.
+require python3
+run() {
+  expect_exit "$1" faultrig run ./target.toml --faults none --duration 2s --settle 2s --rate 80 --seed 1 \
+    --set "client.add=POST /$2 {element}" "${@:3}"
+}
+run 2 zero --set client.add_answer=data
+expect_output 'may be refusals'
+run 2 list --set client.add_answer=data
+run 1 lies --set client.add_answer=data
+run 2 words
+run 2 login --set 'client.done=[302]'
+expect_output 'login page'
+run 2 zero -w unique_ids
+expect_output 'holds no ID'
