@@ -60,6 +60,11 @@ RunHooks ProgressWatch::attach(RunParts& parts) {
 
 void ProgressWatch::on_progress(const RunProgress& progress) {
   is_resumed_ = progress.phase == RunPhase::recovery && !has_served_since_resuming_;
+  // Nothing is watched during the final reads, so that gap is no stall of faultrig.
+  if (std::exchange(is_reading_, progress.phase == RunPhase::final_reads) && is_resumed_) {
+    last_look_ = driver_->now();
+    restart_wait(last_look_);
+  }
 }
 
 Stop ProgressWatch::on_tick() {

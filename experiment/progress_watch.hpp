@@ -93,6 +93,7 @@ class ProgressWatch final : public RunObserver {
   bool is_script_, has_own_manifest_, knows_leader_;
   bool has_byzantine_nodes_ = false;
   bool is_resumed_ = false, has_served_since_resuming_ = false;  // the load, after healing
+  bool is_reading_ = false;                                      // the final reads are in progress
   std::set<NodeName> unasked_;
   Cluster* cluster_ = nullptr;
   Driver* driver_ = nullptr;

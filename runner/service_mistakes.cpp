@@ -46,7 +46,8 @@ std::string explain_by_late_job(const JudgedRun& run, const TargetManifest&) {
       return precedes_first_fault(one.invoke_time, run.record);
     };
     const auto& first = broken->findings.front();
-    return !strings::contains(first.property, "duplicate") &&
+    // Work that has stalled gets a closer look in campaign/missing_work.cpp.
+    return !strings::contains_any(first.property, {"duplicate", "stalled"}) &&
            (first.property == "unexpected" || std::ranges::any_of(first.operations, is_early));
   };
   if (!std::ranges::all_of(run.judgement.verdicts, is_explained)) return "";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "checkers/history/json.hpp"
 #include "checkers/strings.hpp"
@@ -15,9 +16,11 @@ bool is_no_error(const std::string& text) {
   return std::ranges::count(words, text) > 0;
 }
 
-// Whether a field of a JSON body, at any depth and in lower case, satisfies the predicate.
+// Whether a field of a JSON body, at any depth and in lower case, satisfies the predicate. If
+// `entered` is not empty, only the nested objects with those names are searched.
 template <typename Predicate>
-bool has_body_field(const std::string& text, Predicate matches) {
+bool has_body_field(const std::string& text, Predicate matches,
+                    const std::vector<std::string_view>& entered = {}) {
   Value::List open;
   try {
     open.push_back(parse_json(strings::lower_case(text)));
@@ -31,7 +34,7 @@ bool has_body_field(const std::string& text, Predicate matches) {
     if (!next.is_map()) continue;
     for (const auto& [name, value] : next.as_map()) {
       if (matches(strings::replace_all(name, "_", ""), value)) return true;
-      open.push_back(value);
+      if (entered.empty() || std::ranges::count(entered, name) > 0) open.push_back(value);
     }
   }
   return false;
@@ -74,20 +77,30 @@ bool has_only_key(const std::string& text) {
   return has_body_field(text, is_key) && !has_body_field(text, is_other);
 }
 
-bool reports_deleted_row(const std::string& text) {
-  return has_body_field(text, [](const std::string& name, const Value& value) {
+bool reports_deleted_row(const std::string& text, const std::string& path) {
+  // Any other nested object is a related row, such as its author.
+  const std::string own_objects = strings::lower_case(path) + ".meta.metadata";
+  const auto marks_deletion = [](const std::string& name, const Value& value) {
     if (name == "deletedat" && value.is_number()) return value > Value(1);
     // Go prints a time that is not set as the year 1.
     if (name == "deletedat") return value.is_string() && value.as_string().starts_with('2');
     if (name == "status" || name == "state") return value == Value("deleted");
     return (name == "deleted" || name == "isdeleted" || name == "tombstone") &&
            (value == Value(true) || value == Value(1));
-  });
+  };
+  return has_body_field(text, marks_deletion, strings::split(own_objects, '.'));
 }
 
 bool reports_lack_of_funds(const std::string& text) {
-  return has_body_field(text, [](const std::string&, const Value& value) {
-    if (!value.is_string()) return false;
+  const auto says_completed = [](const std::string& name, const Value& value) {
+    return (name == "status" || name == "state") &&
+           (value == Value("completed") || value == Value("succeeded"));
+  };
+  if (has_body_field(text, says_completed)) return false;
+  return has_body_field(text, [](const std::string& name, const Value& value) {
+    if (!value.is_string() ||
+        strings::contains_any(name, {"warn", "note", "notice", "hint", "alert"}))
+      return false;
     const std::string words = strings::replace_all(value.as_string(), "_", " ");
     return words == "nsf" || words == "no funds" || words == "insufficient" ||
            (strings::contains_any(words, {"insufficient", "not enough"}) &&

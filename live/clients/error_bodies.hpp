@@ -23,7 +23,8 @@ bool reports_no_value(const std::string& text);
 // Matches an object that only repeats the key, as when JavaScript leaves out an undefined value.
 bool has_only_key(const std::string& text);
 // Matches a soft-deleted row, which has {"deleted": true} or a time in "deleted_at".
-bool reports_deleted_row(const std::string& text);
+// `path` leads to the value, as `client.answer` does.
+bool reports_deleted_row(const std::string& text, const std::string& path = "");
 // Matches a code such as "insufficient_funds", unless it is the name of a field.
 bool reports_lack_of_funds(const std::string& text);
 

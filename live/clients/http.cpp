@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/system/system_error.hpp>
+#include <charconv>
 #include <map>
 #include <set>
 
@@ -83,6 +84,16 @@ bool is_self_delimiting(const std::string& text) {
   } catch (const JsonError&) {
     return false;
   }
+}
+
+// Returns the digits of a number in a JSON text, which may be more than a double holds.
+Value as_written(const Value& number, const std::string& json) {
+  for (const std::string_view word : strings::words(json, " \t\r\n:,[]{}")) {
+    double parsed = 0;
+    const auto result = std::from_chars(word.data(), word.data() + word.size(), parsed);
+    if (result.ec == std::errc() && Value(parsed) == number) return {std::string(word)};
+  }
+  return number;
 }
 
 class HttpConversation final : public ProtocolSession {
@@ -334,7 +345,9 @@ class HttpConversation final : public ProtocolSession {
       has_read_empty_list = has_read_empty_list || value == Value::list({});
       if (value.is_nil() && !has_read_empty_list && is_null_list(settings_.workload, answer.body))
         value = Value::list({});
-      if (settings_.workload == "delete" && reports_deleted_row(answer.body)) value = Value();
+      if (settings_.workload == "delete" &&
+          reports_deleted_row(answer.body, templates_->answers.at(type)))
+        value = Value();
       if (type == "acquire" && value == Value(-1))
         return rejection(ErrorCode::precondition_failed, answer);
       const bool is_placeholder = value == Value(0) || value == Value(-1) || value == Value("");
@@ -404,6 +417,8 @@ class HttpConversation final : public ProtocolSession {
       value = std::string(bare);
     if (settings_.workload == "bank") value = templates_->balances->fill_in(value, path);
     if (std::optional<Value> picked = value_at_json_path(value, path)) {
+      if (type == "generate" && picked->kind() == Value::Kind::real)
+        return as_written(*picked, text);
       return settings_.workload == "bank" ? sorted_by_account(*picked, value, path)
                                           : *std::move(picked);
     }

@@ -29,7 +29,9 @@ std::string next_in_link_header(std::string_view header) {
     const std::size_t close = header.find('>', open);
     if (close == header.npos) break;
     const std::size_t next = header.find('<', close);
-    if (has_next_relation(header.substr(close, next - close))) {
+    const std::string parameters(header.substr(close, next - close));
+    if (has_next_relation(
+            strings::replace_all(strings::replace_all(parameters, " =", "="), "= ", "="))) {
       return std::string(header.substr(open + 1, close - open - 1));
     }
     open = next;
@@ -53,7 +55,8 @@ std::string next_in_body(const std::string& text) {
           value_at_json_path(body, path).value_or(body.field_or_nil("@odata.nextLink"));
       if (!url.is_string()) continue;
       const std::string& found = url.as_string();
-      if (is_absolute_url(found) || found.starts_with('/') || found.starts_with('?')) return found;
+      if (is_absolute_url(found) || found.starts_with('/') || found.find('?') != found.npos)
+        return found;
     }
   } catch (const JsonError&) {
     return "";

@@ -59,10 +59,10 @@ bool marks_failed_attempt(const Value::Field& field) {
          strings::is_among(strings::lower_case(field.second.as_string()), statuses_without_effect);
 }
 
-// Such as "payment_status": "card_declined" or "paid": false, at any depth.
+// Such as "payment_status": "card_declined" or "paid": false. JSON:API nests a row's fields.
 bool may_mark_failed_attempt(const Value::Field& field) {
   constexpr std::string_view effects[] = {"applied", "paid", "charged", "captured"};
-  if (field.second.is_map())
+  if (field.second.is_map() && field.first == "attributes")
     return std::ranges::any_of(field.second.as_map(), may_mark_failed_attempt);
   const std::string name = strings::lower_case(field.first);
   if (field.second == Value(false)) return strings::is_among(name, effects);
@@ -71,10 +71,19 @@ bool may_mark_failed_attempt(const Value::Field& field) {
                                {"failed", "failure", "error", "declined", "rejected"});
 }
 
+bool marks_success(const Value::Field& field) {
+  constexpr std::string_view words[] = {"succeeded", "success", "completed",
+                                        "paid",      "charged", "captured"};
+  if (field.second == Value(true)) return strings::is_among(field.first, words);
+  return field.second.is_string() &&
+         strings::is_among(strings::lower_case(field.second.as_string()), words);
+}
+
 // Returns a test for the rows of this list. An uncertain mark counts only if some row lacks it.
 auto failed_attempt_test(const Value::List& rows) {
   const auto may_have_failed = [](const Value& row) {
-    return row.is_map() && std::ranges::any_of(row.as_map(), may_mark_failed_attempt);
+    return row.is_map() && std::ranges::any_of(row.as_map(), may_mark_failed_attempt) &&
+           std::ranges::none_of(row.as_map(), marks_success);
   };
   return [=, do_rows_differ = !std::ranges::all_of(rows, may_have_failed)](const Value& row) {
     return (row.is_map() && std::ranges::any_of(row.as_map(), marks_failed_attempt)) ||

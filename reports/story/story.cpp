@@ -398,8 +398,10 @@ Chapter build_chapter(const Report& report, const Verdict& verdict) {
 int chapter_rank(const Verdict& verdict) {
   if (verdict.validity != Validity::invalid) {
     return verdict.why.subject == unconfirmed_anomaly ? 3
-           : verdict.checker == checks::recovery      ? 4
-                                                      : 5;
+           : verdict.checker == checks::recovery ||
+                   (verdict.checker == checks::crashes && verdict.why.subject == possible_anomaly)
+               ? 4
+               : 5;
   }
   if (verdict.checker == checks::crashes) return -1;
   if (std::holds_alternative<NotLinearizable>(verdict.evidence)) return 0;

@@ -41,5 +41,18 @@ TEST(ErrorBodies, a_row_may_have_its_own_words_for_a_failure) {
   }
 }
 
+TEST(ErrorBodies, marks_about_something_else_do_not_count) {
+  EXPECT_FALSE(reports_deleted_row(R"({"value": 1, "author": {"deleted": true}})", "value"));
+  EXPECT_TRUE(reports_deleted_row(R"({"Post": {"value": 1, "deleted": true}})", "Post.value"));
+  EXPECT_FALSE(reports_lack_of_funds(R"({"warning": "insufficient balance for the next one"})"));
+  EXPECT_FALSE(reports_lack_of_funds(R"({"status": "completed", "next": "insufficient funds"})"));
+  EXPECT_TRUE(reports_lack_of_funds(R"({"message": "insufficient funds"})"));
+  for (const std::string mark :
+       {R"("receipt":{"status":"rejected"})", R"("paid":true,"mail_status":"failed")"}) {
+    const std::string rows = R"([{"n":1},{"n":1,)" + mark + "}]";
+    EXPECT_EQ(without_failed_attempts(rows, "*.n"), rows);
+  }
+}
+
 }  // namespace
 }  // namespace faultrig::live

@@ -14,6 +14,8 @@ std::string page_after(const std::string& link, const std::string& body = "[]") 
 TEST(HttpPages, the_next_page_is_on_the_same_node) {
   EXPECT_EQ(page_after(R"(</a>; rel="prev", <https://host:1/b?p=2>; rel="next last")"), "/b?p=2");
   EXPECT_EQ(page_after("<?page=2>; REL=next"), "/v1/orders?page=2");
+  EXPECT_EQ(page_after(R"(</b>; rel = "next")"), "/b");
+  EXPECT_EQ(page_after("", R"({"next": "orders?page=2"})"), "/v1/orders?page=2");
   EXPECT_EQ(page_after("<more#top>; rel=next"), "/v1/more");
   EXPECT_EQ(page_after(R"(</next>; rel="last")"), "");
   EXPECT_EQ(page_after("", R"({"next": "http://host/v1/orders?page=2"})"), "/v1/orders?page=2");

@@ -27,7 +27,8 @@ def serve(route):
                 status, body = route(self.command, self.path, json.loads(text or "null"))
             except OSError as error:
                 status, body = 503, str(error)
-            content = b"" if status == 204 else json.dumps(body).encode()
+            encoded = body if isinstance(body, bytes) else json.dumps(body).encode()
+            content = b"" if status == 204 else encoded
             self.send_response(status)
             self.send_header("Content-Length", str(len(content)))
             self.end_headers()

@@ -1,12 +1,16 @@
 """A set that skips every fourth element. The path says how its responses show that."""
+import itertools
+
 from json_http import serve
 
-items = []
+items, ids = [], itertools.count()
 
 
 def route(method, path, item):
     if method == "GET":
         return 200, items[:]
+    if path == "/decimal":
+        return 200, b'{"id": 1800000000.%09d}' % (next(ids) % item)
     if path in ("/login", "/id"):
         return 302 if path == "/login" else 201, {"status": "created"}
     stored, skipped = {

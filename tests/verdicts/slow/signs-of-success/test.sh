@@ -14,3 +14,6 @@ run 2 login --set 'client.done=[302]'
 expect_output 'login page'
 run 2 zero -w unique_ids
 expect_output 'holds no ID'
+# IDs may have more digits than a double holds.
+run 0 zero -w unique_ids --set client.answer=id --set 'client.generate=POST /decimal 100000'
+run 1 zero -w unique_ids --set client.answer=id --set 'client.generate=POST /decimal 50'
