@@ -470,6 +470,7 @@ class RunInProgress {
     if (!parts_.resumes_after_final_reads) await_updates();
     final_reads();
     if (!record_.recovered && should_serve()) await_service();
+    if (record_.recovered && !parts_.resumes_after_final_reads) await_steady_reads();
     if (record_.recovered || watch_.is_stopped()) return;
     if (record_.recovery && record_.recovery->unserved_since) return;  // that verdict says it
     record_.warnings.push_back(
@@ -549,6 +550,20 @@ class RunInProgress {
     drive(time_limit(between_looks, parts_.resumed_load, deadline - now(),
                      [this] { return !updates_.unsteady().empty(); }));
     interpreter_->ask_in_turn({});
+  }
+
+  // A workload may read too rarely to show whether the errors of its final reads have ended.
+  void await_steady_reads() {
+    if (injector_.records().empty() || !is_able_to_serve()) return;
+    const Time deadline = now() + record_.recovery->timeout;
+    while (!updates_.with_unsteady_reads().empty() && now() < deadline && wait(between_probes)) {
+      watch_.begin_phase(RunPhase::recovery, deadline);
+      interpreter_->route(Routing::own_node);
+      interpreter_->ask_in_turn({updates_.with_unsteady_reads().front()});
+      // They are spaced, since concurrent reads have no order in which to count successes.
+      drive(time_limit(plan_.timeout, until_ok(delay(between_probes, probe()))));
+      interpreter_->ask_in_turn({});
+    }
   }
 
   // These come last, because an update may repair a replica that has stayed behind.

@@ -62,9 +62,10 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
   const bool is_server_error = http_status_in(event.error.value_or("")) / 100 == 5;
   if (is_server_error && period == Period::before_faults && ever_served_.contains(event.node)) {
     erred_before_faults_.insert(event.node);
-  } else if (is_server_error && period == Period::after_healing && !is_out_of_capacity(event)) {
+  } else if (is_server_error && period != Period::before_faults && !is_out_of_capacity(event)) {
     updates_since_error_[event.node] = 0;
-  } else if (updates_since_error_.contains(event.node)) {
+  } else if (updates_since_error_.contains(event.node) &&
+             (period == Period::after_healing || !transport_failure_of(event.error.value_or("")))) {
     ++updates_since_error_[event.node];
   }
   const bool is_declined_write =
@@ -100,6 +101,8 @@ void UpdateRecovery::note_read(const Event& event, Period period) {
   reads.note(is_server_error);
   if (period == Period::before_faults && reads.relapses() > 0)
     flapped_before_faults_.insert(event.node);
+  if (period == Period::after_healing && is_server_error) failed_reads_.insert(event.node);
+  if (period == Period::after_healing && !is_server_error) served_reads_.insert(event.node);
 }
 
 void UpdateRecovery::note_kind_on_node(const Event& event, Period period) {
@@ -133,6 +136,15 @@ std::vector<NodeName> UpdateRecovery::unsteady() const {
       nodes.push_back(node);
     }
   }
+  return nodes;
+}
+
+std::vector<NodeName> UpdateRecovery::with_unsteady_reads() const {
+  std::vector<NodeName> nodes;
+  std::ranges::copy_if(failed_reads_, std::back_inserter(nodes), [&](const NodeName& node) {
+    return served_reads_.contains(node) && !reads_.at(node).is_steady() &&
+           !flapped_before_faults_.contains(node);
+  });
   return nodes;
 }
 

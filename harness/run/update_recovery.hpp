@@ -34,6 +34,7 @@ class FlappingReads {
   int relapses() const { return relapses_; }
   // A few outages in a row cause fewer relapses than this.
   bool is_flapping() const { return relapses_ >= 4; }
+  bool is_steady() const { return streak_ == min_steady_updates; }
 
  private:
   int streak_ = 0, relapses_ = 0;
@@ -54,6 +55,9 @@ class UpdateRecovery {
   // The nodes that have served an update since healing, but keep returning server errors too, as
   // when a pool has kept some dead connections. One that did so before the faults is left out.
   std::vector<NodeName> unsteady() const;
+  // The nodes whose reads have had both successes and server errors since healing, and too few
+  // successes in a row since the last error.
+  std::vector<NodeName> with_unsteady_reads() const;
   // Whether several nodes were serving updates when the faults began, and none was refusing them. A
   // node whose clients only read has done neither.
   bool have_all_served() const;
@@ -73,7 +77,8 @@ class UpdateRecovery {
   std::set<std::string> awaited_kinds_;  // these succeeded before the first fault
   std::set<NodeName> ever_served_, served_before_faults_, served_after_healing_;
   std::set<NodeName> refused_before_faults_, erred_before_faults_, flapped_before_faults_;
-  std::map<NodeName, int> updates_since_error_;  // for nodes with a server error since healing
+  std::map<NodeName, int> updates_since_error_;     // for nodes with one since the first fault
+  std::set<NodeName> failed_reads_, served_reads_;  // since healing
   std::map<NodeName, FlappingReads> reads_;
 };
 

@@ -63,6 +63,17 @@ TEST_F(UpdatesOfNodes, are_expected_of_several_unless_one_has_refused_them) {
   EXPECT_FALSE(updates.have_all_served());
 }
 
+TEST_F(UpdatesOfNodes, are_not_steady_just_because_the_first_after_healing_succeeds) {
+  write("n1", before_faults);
+  write("n1", under_faults, "crash: status 500: the connection is closed");
+  for (int i = 1; i < min_steady_updates; ++i) {
+    write("n1", after_healing);
+    EXPECT_EQ(updates.unsteady(), NodeNames{"n1"});
+  }
+  write("n1", after_healing);
+  EXPECT_EQ(updates.unsteady(), NodeNames{});
+}
+
 TEST_F(UpdatesOfNodes, may_meet_a_full_store_but_not_a_full_pool) {
   write("n1", before_faults);
   write("n1", after_healing, "crash: status 500: the connection pool is full");
