@@ -22,6 +22,8 @@ int real_clock_gettime(int clock, timespec* time) {
 int shown_time(int clock, timespec* time) {
   const WallClock lie = clock_page.read();
   const bool is_fast = clock_page.run.is_fast();
+  // The coarse clock lags by a tick or more, which could put it in another phase of a strobe.
+  if (clock == CLOCK_REALTIME_COARSE && !lie.is_true()) clock = CLOCK_REALTIME;
   const int result = real_clock_gettime(is_fast ? CLOCK_MONOTONIC : clock, time);
   if ((lie.is_true() && !is_fast) || result != 0) return result;
   const std::int64_t host = in_nanoseconds(*time);
