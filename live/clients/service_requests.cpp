@@ -120,13 +120,13 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   const std::string sql = substitute(with_braces_escaped(text), numbers);
   expect_unquoted(sql, names, dialect);
   const bool is_list = reads_list(settings.workload, type);
-  route.encode = [sql, names, type, is_list](const Value& request) {
+  route.encode = [sql, names, type](const Value& request) {
     Value::List values;
     for (const std::string& name : names) values.push_back(request.field_or_nil(name));
     return Value::map({{"type", type},
                        {"sql", sql},
                        {"params", std::move(values)},
-                       {wanted_results, is_list ? "all" : "last"}});
+                       {wanted_results, returns_value(type) ? "all" : "last"}});
   };
   const bool may_aggregate =
       is_list && !settings.options.has(type + "_answer") &&

@@ -119,7 +119,8 @@ std::string explain_by_extra_rows(const InvalidRun& run) {
     const bool reads_one =
         f == "read" && !reads_elements(run) && run.record().plan.workload != "bank";
     const std::string request = strings::lower_case(run.client().text(f, ""));
-    if (f != "dequeue" && (!reads_one || strings::contains(request, " desc"))) continue;
+    const bool takes_one = f == "dequeue" || f == "generate" || f == "acquire";
+    if (!takes_one && (!reads_one || strings::contains(request, " desc"))) continue;
     const std::string command = command_of_request(run, f);
     const auto words = strings::words(request);
     const bool pops_several = strings::contains(command, "pop") && !command.starts_with('b') &&

@@ -20,15 +20,18 @@ redis 2 429 200
 redis 1 1 1
 redis 0 "redis.error_reply('full')" 1
 
-# A value comes from the last statement with data.
+# A value comes from the first statement with data.
 take='DELETE FROM jobs WHERE n IN (SELECT n FROM jobs LIMIT 1 FOR UPDATE) RETURNING n'
-run 0 --set "client.dequeue=db: SELECT pg_advisory_xact_lock(1); SELECT -1; $take; SELECT pg_notify('done', '')"
+run 0 --set "client.dequeue=db: SELECT pg_advisory_xact_lock(1); $take; SELECT pg_notify('done', '')"
 ids=(-w unique_ids --set)
-run 1 "${ids[@]}" "client.generate=db: SELECT txid_current(); SELECT txid_current() / 2"
+run 0 "${ids[@]}" "client.generate=db: SELECT txid_current(); SELECT 1"
+run 1 "${ids[@]}" "client.generate=db: SELECT pg_advisory_xact_lock(1); SELECT txid_current() / 2"
 
 mistake() { run 2 "${@:2}"; expect_output "$1"; }
 mistake 'first column' "${ids[@]}" 'client.generate=db: SELECT 1, txid_current()'
 mistake 'several rows' --set "client.dequeue=db: ${take/LIMIT 1/LIMIT 9}"
+mistake 'several rows' --set "client.dequeue=db: SELECT -1; $take"
+mistake 'several rows' "${ids[@]}" 'client.generate=db: SELECT 1; SELECT txid_current()'
 mistake 'several items' --set 'client.enqueue=cache: RPUSH q {value}' --set 'client.dequeue=cache: LPOP q 9' \
   --set 'client.dequeue_answer="0"'
 mistake 'add COMMIT' --set 'client.enqueue=db: BEGIN; INSERT INTO jobs VALUES ({value})'
