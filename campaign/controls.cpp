@@ -13,6 +13,7 @@
 #include "campaign/campaign.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/applications.hpp"
 #include "checkers/invariants/capped_list.hpp"
 #include "checkers/promises.hpp"
 #include "experiment/suspicion.hpp"
@@ -43,6 +44,7 @@ constexpr int max_reviews = 3;
 Finding identity_of(const Finding& finding) { return failure_of({&finding, 1}).value_or(finding); }
 
 std::string describe_instruments(Instruments instruments) {
+  if (instruments.untrapped_waits) return "waits that ignore the node's clock";
   if (!instruments.stalls) return "fast clocks";
   return instruments.fast_clocks ? "fast clocks and trapped system calls" : "trapped system calls";
 }
@@ -51,6 +53,13 @@ std::string describe_instruments(Instruments instruments) {
 bool is_provisional(const Finding& finding, const RunPlan& plan) {
   return checks::is_about_liveness(finding.check) && plan.label == "shrunk" &&
          !confirms_liveness(plan);
+}
+
+// A thread that sleeps for too long can stop the work or set off a watchdog, but breaks no rule of
+// consistency.
+bool may_come_from_hang(const Finding& finding, const RunRecord& record) {
+  return checks::is_about_liveness(finding.check) || finding.check == checks::crashes ||
+         (finding.check == delivery_check && is_about_missing_work(finding, record));
 }
 
 bool ran_to_completion(const Trial& trial) {
@@ -191,7 +200,8 @@ class ControlRuns::Examination {
   Examination(const ControlRuns& controls, const Trial& trial)
       : controls_(controls),
         trial_(trial),
-        instruments_(describe_instruments(instruments_of(trial.run.record.plan))) {}
+        suspects_(controls.suspects_in(trial)),
+        instruments_(describe_instruments(suspects_)) {}
 
   // Confirms the finding or leaves it unconfirmed, by the rules in controls.hpp.
   void decide(Case& subject) {
@@ -202,7 +212,7 @@ class ControlRuns::Examination {
     int plain_runs = plain_runs_if_faults_are_not_needed;
     if (faults.empty()) {
       suspicion = fmt::format("it appeared with {} and no faults", instruments_);
-    } else if (fails_without_faults(subject)) {
+    } else if (!suspects_.untrapped_waits && fails_without_faults(subject)) {
       suspicion = fmt::format("the system also failed with {} and no faults", instruments_);
     } else if (!std::ranges::all_of(faults, is_stall) && mostly_recurs_without_delays(subject)) {
       suspicion = fmt::format("it recurred with {}", instruments_);
@@ -210,6 +220,10 @@ class ControlRuns::Examination {
     }
     if (suspicion.empty() && subject.is_complete) {
       subject.is_confirmed = true;
+      if (suspects_.untrapped_waits) {
+        subject.reason = instruments_ + " do not explain it";
+        return;
+      }
       const bool fails_anyway =
           std::ranges::any_of(runs_[ControlKind::without_faults],
                               [](const Trial& run) { return !run.result.findings.empty(); });
@@ -227,6 +241,10 @@ class ControlRuns::Examination {
                                "it appeared with {}, and its control runs could "
                                "not be completed{}",
                                instruments_, error_.empty() ? "" : ": " + error_);
+    if (suspects_.untrapped_waits) {
+      subject.reason +=
+          fmt::format("; use --set {}.trap_waits=true", trial_.run.record.plan.backend);
+    }
   }
 
   std::vector<Trial> take_runs() {
@@ -297,8 +315,12 @@ class ControlRuns::Examination {
         fmt::format("{} {}{}", control == ControlKind::without_instruments ? "without" : "with",
                     instruments_, control == ControlKind::without_faults ? " and no faults" : "");
     try {
-      Trial control_run = run_control(controls_.runner_, trial_, control_plan(trial_, control),
-                                      purpose, controls_.cancellation_);
+      RunPlan plan = control_plan(trial_, control);
+      if (suspects_.untrapped_waits && control == ControlKind::without_instruments) {
+        own_backend_options(plan).set("trap_waits", true);
+      }
+      Trial control_run =
+          run_control(controls_.runner_, trial_, std::move(plan), purpose, controls_.cancellation_);
       if (control_run.was_cancelled) ignore_goals(control_run.result);
       if (!trial_.request.is_stored) control_run.result.ignore(limits_verdict);
       if (!ran_to_completion(control_run)) error_ = control_run.result.reason();
@@ -311,10 +333,29 @@ class ControlRuns::Examination {
 
   const ControlRuns& controls_;
   const Trial& trial_;
-  std::string instruments_;
+  Instruments suspects_;
+  std::string instruments_;  // in words
   std::map<ControlKind, std::vector<Trial>> runs_;
   std::string error_;  // why the latest incomplete run did not finish
 };
+
+Instruments ControlRuns::suspects_in(const Trial& trial) const {
+  const RunRecord& record = trial.run.record;
+  Instruments suspects = instruments_of(record.plan);
+  if (suspects.any() || (record.plan.backend != "local" && record.plan.backend != "docker")) {
+    return suspects;
+  }
+  const auto moved_clock = [](const FaultRecord& one) {
+    return one.family == "clock" && one.took_effect;
+  };
+  const auto may_be_hang = [&](const Finding& one) { return may_come_from_hang(one, record); };
+  RunPlan plan = record.plan;
+  suspects.untrapped_waits = std::ranges::any_of(record.faults, moved_clock) &&
+                             !own_backend_options(plan).boolean("trap_waits", false) &&
+                             std::ranges::all_of(trial.result.findings, may_be_hang) &&
+                             has_user_setup(plan, runner_.experiment().manifest);
+  return suspects;
+}
 
 std::vector<Trial> ControlRuns::review(Trial& trial) {
   if (runner_.traits().is_deterministic) return {};
@@ -325,7 +366,7 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
   }
   review_missing_work(trial);
   if (trial.result.validity != Validity::invalid) return {};
-  if (!instruments_of(trial.run.record.plan).any()) {
+  if (!suspects_in(trial).any()) {
     const std::lock_guard lock(mutex_);
     for (const Finding& finding : trial.result.findings) {
       if (!is_provisional(finding, trial.run.record.plan)) confirm(finding);
@@ -487,7 +528,7 @@ std::vector<ControlRuns::Case> ControlRuns::claim_cases(const Trial& trial) {
     if (confirmed_.contains(name) || is_provisional(finding, plan)) continue;
     const auto doubt = doubts_.find(name);
     const bool was_suspected =
-        doubt != doubts_.end() && doubt->second.suspected == instruments_of(plan);
+        doubt != doubts_.end() && doubt->second.suspected == suspects_in(trial);
     if (was_suspected && doubt->second.reviews >= max_reviews) continue;
     if (under_review_.insert(name).second) cases.push_back({finding, was_suspected});
   }
@@ -512,12 +553,12 @@ void ControlRuns::close_cases(const std::vector<Case>& cases, const std::vector<
     } else if (!confirmed_.contains(name)) {  // another thread may have confirmed it meanwhile
       Doubt& doubt = doubts_[name];
       doubt.finding.reason = subject.reason;
-      doubt.suspected = subject.is_complete ? instruments_of(trial.run.record.plan) : Instruments();
+      doubt.suspected = subject.is_complete ? suspects_in(trial) : Instruments();
       doubt.reviews = 1;
     }
   }
   for (const Trial& run : runs) {
-    if (instruments_of(run.run.record.plan).any()) continue;
+    if (suspects_in(run).any()) continue;
     for (const Finding& finding : run.result.findings) confirm(finding);
   }
   case_closed_.notify_all();

@@ -2,6 +2,9 @@
 // fast clocks, and the trapping of system calls that thread stalls need. The delays of a stall are
 // not an instrument but a fault, since any thread may be held up in production.
 //
+// Clock faults have a side effect that is treated in the same way. Unless waits are trapped, the
+// kernel compares a deadline from the node's clock with the host's clock, so a thread may hang.
+//
 // A finding under an instrument is confirmed if it recurs without the instrument. It is also
 // confirmed if it needs the faults and the instrument does not explain it: it does not recur with
 // the instrument alone, nor in most runs with the instrument and the faults other than stalls. That
@@ -33,8 +36,9 @@ namespace faultrig {
 struct Instruments {
   bool fast_clocks = false;
   bool stalls = false;
+  bool untrapped_waits = false;  // under clock faults; only a run can show this, not its plan
 
-  bool any() const { return fast_clocks || stalls; }
+  bool any() const { return fast_clocks || stalls || untrapped_waits; }
   bool operator==(const Instruments&) const = default;
 };
 Instruments instruments_of(const RunPlan& plan);
@@ -87,6 +91,8 @@ class ControlRuns {
   void review_missing_work(Trial& trial);
   // Lists a finding as unconfirmed because of `cause`, and keeps the first run that it applies to.
   void note_explained(const Finding& explained, const std::string& cause, const Trial& trial);
+  // Returns what may have caused the run's findings, other than the system.
+  Instruments suspects_in(const Trial& trial) const;
   // Waits until no other thread reviews the run's findings, then reserves those that need a review.
   std::vector<Case> claim_cases(const Trial& trial);
   // Records each case as confirmed or doubted, and wakes waiting threads. Requires `mutex_`.
