@@ -13,7 +13,6 @@
 #include "campaign/campaign.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
-#include "checkers/invariants/applications.hpp"
 #include "checkers/invariants/capped_list.hpp"
 #include "checkers/promises.hpp"
 #include "experiment/suspicion.hpp"
@@ -44,7 +43,7 @@ constexpr int max_reviews = 3;
 Finding identity_of(const Finding& finding) { return failure_of({&finding, 1}).value_or(finding); }
 
 std::string describe_instruments(Instruments instruments) {
-  if (instruments.untrapped_waits) return "waits that ignore the node's clock";
+  if (instruments.untrapped_waits) return "timeouts on the host's clock";
   if (!instruments.stalls) return "fast clocks";
   return instruments.fast_clocks ? "fast clocks and trapped system calls" : "trapped system calls";
 }
@@ -59,7 +58,7 @@ bool is_provisional(const Finding& finding, const RunPlan& plan) {
 // consistency.
 bool may_come_from_hang(const Finding& finding, const RunRecord& record) {
   return checks::is_about_liveness(finding.check) || finding.check == checks::crashes ||
-         (finding.check == delivery_check && is_about_missing_work(finding, record));
+         finding.detail == "late" || is_about_missing_work(finding, record);
 }
 
 bool ran_to_completion(const Trial& trial) {
@@ -364,6 +363,10 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
     return paged == trial.result.verdicts.end() ? review_unknown_outcomes(trial)
                                                 : review_page_size(trial, paged->checker);
   }
+  return review_findings(trial);
+}
+
+std::vector<Trial> ControlRuns::review_findings(Trial& trial) {
   review_missing_work(trial);
   if (trial.result.validity != Validity::invalid) return {};
   if (!suspects_in(trial).any()) {
@@ -442,8 +445,9 @@ std::vector<Trial> ControlRuns::review_page_size(Trial& trial, const std::string
   std::optional<Trial> control = missing_work_.repeat_if_unpaged(
       trial, plain, checked_controls(runner_, trial, cancellation_));
   if (!control) return {};
-  review_missing_work(*control);
   if (control->result.validity != Validity::invalid) return {};
+  std::vector<Trial> runs = review_findings(*control);
+  if (control->result.validity != Validity::invalid) return runs;
   const std::string reason = fmt::format(
       "the list stopped at a usual page size, but it grew longer in one control run, and another "
       "showed `{}`",
@@ -454,9 +458,8 @@ std::vector<Trial> ControlRuns::review_page_size(Trial& trial, const std::string
     }
   }
   trial.proved_by_control = reason;
-  const std::lock_guard lock(mutex_);
-  for (const Finding& finding : control->result.findings) confirm(finding);
-  return {std::move(*control)};
+  runs.insert(runs.begin(), std::move(*control));
+  return runs;
 }
 
 void ControlRuns::review_missing_work(Trial& trial) {

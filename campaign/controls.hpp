@@ -80,6 +80,8 @@ class ControlRuns {
   struct Case;
   class Examination;
 
+  // The part of `review` for an invalid run.
+  std::vector<Trial> review_findings(Trial& trial);
   // If this run's unknown outcomes could hide lost updates, makes control runs that would show
   // them. If one does, or cannot be made, this run becomes unknown. Returns the control run that
   // confirms a loss, if any.

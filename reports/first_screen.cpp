@@ -197,7 +197,11 @@ std::string first_screen(const Report& report, const Story& told, const Screen& 
     text.line("");
     text.entry("checks", names_of_checks(report));
   } else {
-    text.line(verdict + ": " + visible_line(check_title(told.chapters.front().checker)));
+    const bool was_interrupted = report.validity == Validity::unknown && report.record != nullptr &&
+                                 report.record->interrupted.cause == StopCause::signal;
+    text.line(verdict + ": " +
+              (was_interrupted ? "the run was not completed"
+                               : visible_line(check_title(told.chapters.front().checker))));
     if (!told.caveat.empty()) text.paragraph(told.caveat, 0);
     text.paragraph(told.lead, 0);
     print_chapter(told.chapters.front(), told.lead, text);

@@ -15,6 +15,7 @@
 #include "experiment/run_folder.hpp"
 #include "experiment/sifting.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/clock_speed.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/wrapped_commands.hpp"
@@ -230,7 +231,8 @@ class LiveRunner final : public InProcessRunner {
     if (!manifest.services.empty() && traits().runs_in_namespaces) {
       const bool has_own_timeout = plan.ready != manifest.ready_within;
       startup.emplace(*cluster, manifest, folder,
-                      has_own_timeout ? std::optional(plan.ready) : std::nullopt);
+                      has_own_timeout ? std::optional(plan.ready) : std::nullopt,
+                      clock_speed(plan));
       for (const Service& service : manifest.services) {
         const std::vector<NodeName> replicas = replica_names(service);
         if (!service.gets_clients) target.unasked.insert(replicas.begin(), replicas.end());

@@ -37,8 +37,8 @@ bool is_about_job_under_load(const std::string& warning) {
 
 ServiceStartup::ServiceStartup(Cluster& cluster, const TargetManifest& manifest,
                                const RunFolder& folder,
-                               std::optional<std::chrono::milliseconds> timeout)
-    : ForwardingCluster(cluster), folder_(folder), timeout_(timeout) {
+                               std::optional<std::chrono::milliseconds> timeout, int clock_speed)
+    : ForwardingCluster(cluster), folder_(folder), timeout_(timeout), clock_speed_(clock_speed) {
   for (const Service& service : manifest.services) {
     const TargetManifest& node = service.node;
     const std::vector<NodeName> names = replica_names(service);
@@ -183,7 +183,8 @@ void ServiceStartup::check_readiness(Replica& replica, const Connectivity& measu
   });
   const Time now = driver_->now();
   // The setup has a time limit of its own.
-  if (was_setting_up || replica.is_setting_up) replica.deadline = now + timeout_of(replica);
+  if (was_setting_up || replica.is_setting_up)
+    replica.deadline = now + timeout_of(replica) * clock_speed_;
   Connectivity own = measured;
   std::erase_if(own.broken, [&](const auto& pair) { return pair.to != replica.name; });
   replica.is_ready = own.broken.empty() && !replica.awaited_line && !replica.awaits_bootstrap &&
@@ -217,7 +218,7 @@ bool ServiceStartup::may_start(const Replica& replica) const {
 }
 
 void ServiceStartup::launch(Replica& replica) {
-  replica.deadline = driver_->now() + timeout_of(replica);
+  replica.deadline = driver_->now() + timeout_of(replica) * clock_speed_;
   ForwardingCluster::start(replica.name);
 }
 

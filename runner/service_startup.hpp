@@ -28,7 +28,7 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
  public:
   // The arguments must outlive this. `timeout`, if set, replaces each service's `ready.within`.
   ServiceStartup(Cluster& cluster, const TargetManifest& manifest, const RunFolder& folder,
-                 std::optional<std::chrono::milliseconds> timeout);
+                 std::optional<std::chrono::milliseconds> timeout, int clock_speed);
 
   // Remembers the run's driver and injector, and subscribes to its phases.
   RunHooks attach(RunParts& parts) override;
@@ -65,7 +65,7 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
     Time finished{};
   };
 
-  // Returns how long the replica may take to become ready.
+  // Returns how long the replica may take to become ready, in real time.
   std::chrono::milliseconds timeout_of(const Replica& replica) const;
   // Updates `is_ready` from the log and the probe. Throws UnreadyTarget if the time has run out.
   void check_readiness(Replica& replica, const Connectivity& measured);
@@ -85,6 +85,7 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
 
   const RunFolder& folder_;
   std::optional<std::chrono::milliseconds> timeout_;
+  int clock_speed_;
   bool is_starting_ = true;
   Driver* driver_ = nullptr;
   const FaultInjector* injector_ = nullptr;

@@ -24,7 +24,7 @@ inline constexpr Duration max_redelivery_time = std::chrono::seconds(75);
 // Why a verdict is unknown if no request is known to have taken effect.
 inline constexpr const char* no_effect_seen =
     "no read returned anything that a client had sent; check `client.add`, `client.read`, "
-    "`client.answer` and the workers with faultrig try";
+    "`client.answer` and any workers with faultrig try";
 
 // The options of the exactly-once checker.
 struct ExactlyOnceOptions {

@@ -167,6 +167,9 @@ std::string advice_on_error(const std::string& error, const std::string& operati
     return "The server cannot reach something that it depends on. Check the address that it was "
            "given.";
   }
+  if (const int status = http_status_in(error); status >= 502 && status <= 504) {
+    return "Check the server's log, and the addresses and ports of what it depends on.";
+  }
   if (is_http && says("status ")) {
     return fmt::format("Check the method, the path, the headers and the body of `client.{}`.",
                        operation);
@@ -282,6 +285,12 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
   kind.has_failed = true;
   last_failed_kind_ = request.f;
   const FailureKind failure = kind_of_failure(event);
+  if (!has_faults && failure == FailureKind::unavailable &&
+      http_status_in(event.error.value_or("")) >= 500) {
+    Rejections& errors = kind.gateway_errors;
+    ++errors.count;
+    errors.last = event;
+  }
   if (kind.has_worked || failure == FailureKind::unavailable) return;
   // A read that has returned an empty list has the right path and credentials.
   if (kind.has_succeeded && failure == FailureKind::refused) return;
@@ -393,6 +402,8 @@ void SetupCheck::conclude(RunRecord& record) {
     const Rejections& rejections = kind.rejections;
     const bool has_lasted = rejections.last.time - rejections.first >= short_timeout_;
     if (is_always_rejected(kind) && (is_evident(kind) || has_lasted)) reject_request(rejections);
+    if (!first_success_ && kind.gateway_errors.count >= min_rejections)
+      reject_request(kind.gateway_errors);
     if (record.recovery && name == last_failed_kind_ && kind.is_suspect && !kind.has_succeeded) {
       record.recovery->setup_doubt = fmt::format(
           "no `{}` request has worked in this run, so the setup may be wrong; check it with "

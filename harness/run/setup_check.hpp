@@ -87,6 +87,8 @@ class SetupCheck {
     bool is_suspect = false;  // it was rejected, or failed while another kind succeeded
     bool has_failed = false;
     Rejections rejections;
+    // Statuses 502 to 504 may mean a slow start, so they count only if nothing ever works.
+    Rejections gateway_errors;
   };
   // A replica of a service without a port. Only its work shows that it has started.
   struct Worker {

@@ -172,9 +172,26 @@ bool is_caused_by_last_copy(const Report& report, const RequestHistory& request)
   });
 }
 
-// The first read after `shown` that lacks the element. The finding only has the last one.
-const Operation& first_read_without(const Report& report, const RequestHistory& request) {
-  const Operation& shown = request.reads.front();
+// The last read that showed a request which was later missing, reduced to that request.
+Operation last_read_with(const Report& report, const RequestHistory& request) {
+  const Value& element = request.attempts.front().input;
+  Operation last = request.reads.front();
+  for (const Operation& one : report.operations) {
+    if (one.f != "read" || !one.output.is_list() || one.invoked_at <= last.invoked_at ||
+        one.completed_at >= request.reads.back().invoked_at) {
+      continue;
+    }
+    const auto count = std::ranges::count(one.output.as_list(), element);
+    if (count == 0) continue;
+    last = one;
+    last.output = Value::List(static_cast<std::size_t>(count), element);
+  }
+  return last;
+}
+
+// The first read after `shown`. The finding only has the last one.
+const Operation& first_read_after(const Operation& shown, const Report& report,
+                                  const RequestHistory& request) {
   const auto found = std::ranges::find_if(report.operations, [&](const Operation& one) {
     return one.f == "read" && one.outcome == Outcome::ok && one.invoked_at > shown.completed_at;
   });
@@ -212,8 +229,8 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
           }) &&
       request.reads.front().node != last.node;
   if (was_shown) {
-    const Operation& shown = request.reads.front();
-    period = {shown.invoke_time, ended_at(first_read_without(report, request))};
+    const Operation shown = is_apart ? request.reads.front() : last_read_with(report, request);
+    period = {shown.invoke_time, ended_at(first_read_after(shown, report, request))};
     const auto later = std::ranges::find_if(chapter.steps, [&](const Sentence& step) {
       return !step.operations.empty() && step.operations.front() > shown.invoked_at;
     });
@@ -226,7 +243,9 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
           "The request had taken effect, and was gone after {} restarted. Check that it is stored "
           "durably. If that service is only a fake, spare it with `faults = false`.",
           listed(kill->targets));
-      if (last.output.is_list() && last.output.as_list().empty()) {
+      const auto whole =
+          std::ranges::find(report.operations, last.invoked_at, &Operation::invoked_at);
+      if (whole != report.operations.end() && whole->output == Value::list({})) {
         chapter.likely_cause +=
             " The last read was empty, so also check that `client.read` lists finished work, and "
             "not the jobs that are waiting.";

@@ -481,6 +481,44 @@ std::string explain_by_batches(const InvalidRun& run) {
   return "";
 }
 
+namespace {
+
+// Counts the reads after healing that are shorter than the one before. Returns 0 if any of them
+// lacks a row that is certainly younger than one that it still has. Retries, copies and background
+// work leave a row's age uncertain.
+int reads_that_lost_oldest_rows(const InvalidRun& run) {
+  std::map<Value, Time> first_sent, last_sent;
+  std::map<std::string, std::map<Value, Time>> listed_since;  // by node
+  std::map<std::string, Time> last_read;
+  int count = 0;
+  for (const Operation& one : run.copy_of_operations()) {
+    const Time ended = one.complete_time.value_or(one.invoke_time);
+    if (one.f == "add" && one.outcome != Outcome::fail) {
+      first_sent.try_emplace(one.input, one.invoke_time);
+      last_sent[one.input] = ended;
+    }
+    if (one.f != "read" || !one.output.is_list()) continue;
+    std::map<Value, Time>& rows = listed_since[one.node];
+    std::map<Value, Time> gone = std::exchange(rows, {});
+    const std::size_t length_before = gone.size();
+    Time oldest = Time::max();
+    for (const Value& row : one.output.as_list()) {
+      if (!first_sent.contains(row) || rows.contains(row)) continue;
+      const auto earlier = gone.extract(row);
+      rows[row] = earlier.empty() ? ended : earlier.mapped();
+      oldest = std::min(oldest, std::max(rows[row], last_sent[row]));
+    }
+    const bool follows_healing = std::exchange(last_read[one.node], ended) >= run.record().healed;
+    if (!follows_healing || rows.size() >= length_before) continue;
+    if (std::ranges::any_of(gone, [&](const auto& row) { return first_sent[row.first] > oldest; }))
+      return 0;
+    ++count;
+  }
+  return count;
+}
+
+}  // namespace
+
 // The list has only the rows of the last so many seconds. A fault loses rows at one time, but these
 // keep leaving after healing, the oldest first.
 std::string explain_by_time_window(const InvalidRun& run) {
@@ -502,28 +540,9 @@ std::string explain_by_time_window(const InvalidRun& run) {
     return "`client.read` selects rows by their age, so the missing ones may still be there; have "
            "it return all rows";
   }
-  std::map<Value, Time> sent;
-  for (const SuccessResponse& add : responses.at("add")) {
-    sent.try_emplace(run.operation_of(add).input, run.operation_of(add).invoke_time);
-  }
-  std::map<std::string, std::pair<std::size_t, Time>> last;  // length and oldest row, by node
-  int shrinking_reads = 0;
-  for (const SuccessResponse& response : responses.at("read")) {
-    const Operation& read = run.operation_of(response);
-    if (read.invoke_time < *run.record().healed || !read.output.is_list()) continue;
-    std::pair<std::size_t, Time> now{read.output.as_list().size(), Time::max()};
-    for (const Value& row : read.output.as_list()) {
-      if (sent.contains(row)) now.second = std::min(now.second, sent.at(row));
-    }
-    const auto before = std::exchange(last.try_emplace(read.node, now).first->second, now);
-    if (now.first >= before.first) continue;
-    if (now.second <= before.second) return "";
-    ++shrinking_reads;
-  }
-  if (shrinking_reads < min_shrinking_reads) return "";
+  if (reads_that_lost_oldest_rows(run) < min_shrinking_reads) return "";
   return "rows kept leaving the list after healing, the oldest first, so either it shows only "
-         "recent "
-         "ones or they expire; have `client.read` return all rows, or keep them for longer";
+         "recent ones or they expire; have `client.read` return all rows, or keep them for longer";
 }
 
 // The order of the rows does not matter for the total.
