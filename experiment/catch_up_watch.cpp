@@ -159,11 +159,12 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
     if (first_advances_.contains(replica.node)) return "";
     nodes.push_back(replica.node);
   }
-  if (!had_time || nodes.empty()) return "";
+  const bool never_replicated = first_advances_.size() == 1 && !is_scripted(record.plan);
+  if ((!had_time && !never_replicated) || nodes.empty()) return "";
   return fmt::format(
-      "{} never left position 0, even without faults, so the setup may be wrong; check the "
+      "{} never left position 0{}, so the setup may be wrong; check the "
       "addresses and ports by which the nodes find each other",
-      listed(nodes));
+      listed(nodes), had_time ? ", even without faults" : "");
 }
 
 bool CatchUpWatch::do_followers_await_commit() const {

@@ -6,6 +6,8 @@
 #include <set>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "harness/crash/crash_scanner.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "reports/story/crash_story.hpp"
 #include "reports/words.hpp"
@@ -134,6 +136,16 @@ void judge_phases(const RunRecord& record, Verdict& verdict) {
   }
 }
 
+std::string last_sign_before_exit(const RunRecord& record, const NodeName& node) {
+  for (const Crash& traceback : record.tracebacks.distinct) {
+    if (!traceback.exit.empty() && std::ranges::count(traceback.nodes, node) > 0 &&
+        !suggests_outage(traceback.message)) {
+      return fmt::format("after it logged `{}`", printable(traceback.message));
+    }
+  }
+  return "without a crash report";
+}
+
 // Crashes and failed starts have their own verdicts, and an exit that a fault or the manifest
 // explains is only a warning.
 void judge_nodes(const RunRecord& record, Verdict& verdict) {
@@ -145,10 +157,10 @@ void judge_nodes(const RunRecord& record, Verdict& verdict) {
     if (node.down_at_end.empty() && record.recovery &&
         std::ranges::count(record.recovery->revived, node.name) > 0) {
       add_doubt(verdict, {UnknownCause::node_down, node.name},
-                fmt::format("node {} exited unexpectedly{} without a crash report; see {}, and "
+                fmt::format("node {} exited unexpectedly{} {}; see {}, and "
                             "allow the exit with `crashes.allow_status` if it is deliberate",
                             node.name, node.deaths.empty() ? "" : " (" + node.deaths.front() + ")",
-                            node.log_file));
+                            last_sign_before_exit(record, node.name), node.log_file));
     }
     if (node.down_at_end.empty()) continue;
     if (node.deaths.empty()) {

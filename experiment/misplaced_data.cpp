@@ -72,12 +72,12 @@ bool is_from_manifest(const fs::path& path, const TargetManifest& manifest) {
          });
 }
 
-bool has_data(const fs::path& folder, const TargetManifest& manifest) {
+bool has_data(const fs::path& folder, const TargetManifest& manifest, std::uintmax_t min_size = 0) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
        entry.increment(error)) {
     if (entry->is_regular_file(error) && may_hold_data(entry->path().filename()) &&
-        !is_from_manifest(entry->path(), manifest)) {
+        entry->file_size(error) >= min_size && !is_from_manifest(entry->path(), manifest)) {
       return true;
     }
   }
@@ -99,19 +99,24 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
   };
   // A broker's data may be misplaced although the database beside it has some. The services that
   // call others need no data of their own, so only a file that is named like a database counts.
+  // Such a file also outweighs empty ones in {data}, which are mere markers.
+  const auto inspect = [&](const NodeName& name, bool is_store) {
+    const fs::path node = folder.path() / "nodes" / name;
+    std::error_code missing;
+    if (!fs::exists(node / discarded_file_note, missing)) return;
+    const std::string file = read_file(node / discarded_file_note);
+    const bool is_database = strings::contains_any(file, {".db", ".sqlite"});
+    if ((is_store || is_database) && !has_data(node / "data", manifest, is_database ? 1 : 0))
+      record.discarded_file = file;
+  };
   for (const Service& service : manifest.services) {
     if (!service.recipe.empty()) continue;
     const bool is_store =
         !service.gets_clients && service.depends_on.empty() && service.node.ready_when_port_accepts;
-    for (const NodeName& name : replica_names(service)) {
-      const fs::path node = folder.path() / "nodes" / name;
-      std::error_code missing;
-      if (fs::exists(node / discarded_file_note, missing) && !has_data(node / "data", manifest)) {
-        const std::string file = read_file(node / discarded_file_note);
-        if (is_store || strings::contains_any(file, {".db", ".sqlite"}))
-          record.discarded_file = file;
-      }
-    }
+    for (const NodeName& name : replica_names(service)) inspect(name, is_store);
+  }
+  if (manifest.services.empty()) {
+    for (const NodeRecord& node : record.nodes) inspect(node.name, false);
   }
   if (!record.main_ended || std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
         return has_data(path_of(node, "data"), manifest);

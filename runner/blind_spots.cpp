@@ -162,11 +162,12 @@ void warn_of_idle_nodes(JudgedRun& run) {
   for (const auto& [node, failed] : errors) {
     if (working.contains(node) || failed.size() < min_errors) continue;
     const std::string error = failed.back()->error.value_or("");
-    if (mentions_role(error)) continue;
+    const char* const consequence = mentions_role(error)
+                                        ? "its copy of the data was not tested"
+                                        : "unless it is a standby, check its setup";
     run.record.warnings.push_back(
-        fmt::format("{} never served a request, so unless it is a standby, check its setup; the "
-                    "last ended with {}",
-                    node, printable(error_for_users(error))));
+        fmt::format("{} never served a request, so {}; the last ended with {}", node, consequence,
+                    printable(error_for_users(error))));
   }
 }
 

@@ -27,8 +27,16 @@ bool is_worker_node(const NodeName& node, const TargetManifest& manifest) {
   });
 }
 
+// Work that has stalled only follows from that.
 bool fails_only_to_run(const JudgedRun& run) {
   return std::ranges::all_of(run.judgement.verdicts, [](const Verdict& verdict) {
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    const auto is_delay = [](const auto& one) {
+      return one.property == "stalled" || one.property == "late";
+    };
+    if (broken != nullptr && !broken->findings.empty() &&
+        std::ranges::all_of(broken->findings, is_delay))
+      return true;
     return verdict.validity != Validity::invalid || verdict.checker == checks::crashes ||
            verdict.checker == checks::recovery;
   });
@@ -60,19 +68,24 @@ std::string explain_by_missing_setting(const JudgedRun& run, const TargetManifes
     const std::string text =
         strings::lower_case(crash.message + (crash.stack.empty() ? "" : crash.stack.front()));
     const auto node = std::ranges::find(run.record.nodes, crash.node, &NodeRecord::name);
+    // No fault removes a variable or a module, so it does not matter when that first shows.
+    const bool is_incomplete =
+        strings::contains_any(text,
+                              {"environment variable", "no module named", "cannot find module"}) ||
+        (text.starts_with("keyerror") && strings::contains_any(text, {"<frozen os>", "/os.py"}));
+    const bool has_wrong_address =
+        precedes_first_fault(crash.at, run.record) &&
+        strings::contains_any(text, {"connection refused", "econnrefused", " enotfound",
+                                     "no such host", "name resolution", "service not known"});
     return node != run.record.nodes.end() && node->deaths.size() >= min_deaths &&
-           is_worker_node(crash.node, manifest) && precedes_first_fault(crash.at, run.record) &&
-           strings::contains_any(text, {"connection refused", "econnrefused", "enotfound",
-                                        "no such host", "name resolution", "service not known",
-                                        "environment variable", "<frozen os>", "/os.py"});
+           is_worker_node(crash.node, manifest) && (is_incomplete || has_wrong_address);
   };
   if (!run.record.crashes) return "";
   const std::vector<Crash>& crashes = run.record.crashes->distinct;
   if (crashes.empty() || !std::ranges::all_of(crashes, lacks_setting) || !fails_only_to_run(run))
     return "";
-  return fmt::format(
-      "service {} kept dying, first without any fault, so check its `environment`: {}",
-      crashes.front().node, printable(crashes.front().message));
+  return fmt::format("service {} kept dying, so check its `environment` and its packages: {}",
+                     crashes.front().node, printable(crashes.front().message));
 }
 
 // A worker may exit at a limit of its own, or because another replica is the active one.

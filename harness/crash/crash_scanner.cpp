@@ -242,6 +242,20 @@ bool is_failed_fetch(std::string_view message) {
                                 "TypeError: Failed to fetch", "TypeError: error sending request"});
 }
 
+bool suggests_outage(std::string_view message) {
+  constexpr std::string_view signs[] = {
+      // The network
+      "conn", "socket", "pipe", "eof", "closed", "timeout", "timed", "deadline", "reach", "route",
+      "network", "dial", "resol", "getaddrinfo", "fetch", "http", "url", "status", "retr",
+      // A response that was cut off
+      "incomplete", "reply", "response", "end of", "protocol", "terminat", "abort",
+      // A server that is not ready
+      "available", "ready", "starting", "loading", "shutting", "recover", "leader", "primary",
+      "readonly", "read-only", "lock", "lease", "operational", "database", "server", "broker"};
+  const std::string text = strings::lower_case(message);
+  return std::ranges::any_of(signs, [&](auto sign) { return strings::contains(text, sign); });
+}
+
 bool suggests_programming_error(std::string_view message) {
   constexpr std::string_view signs[] = {
       // Several languages

@@ -141,6 +141,8 @@ bool mentions_full_disk(std::string_view text);
 // Whether an error's message looks like a bug rather than an ordinary failure. This only decides
 // the order of lists, so it includes errors that are sometimes deliberate.
 bool suggests_programming_error(std::string_view message);
+// Whether an error's message could be about a dependency that is down, starting or cut off.
+bool suggests_outage(std::string_view message);
 // Whether the message is one of the TypeErrors with which JavaScript's fetch() reports a failed
 // connection.
 bool is_failed_fetch(std::string_view message);

@@ -406,8 +406,8 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
   std::optional<CrashReport> report;
   if (status.signal == 0 || !meaning.empty()) report = take_cause(status, at);
   while (!scanner_.reports().empty()) {
-    record_as_traceback(
-        0, scanner_.reports().front().last_seen + report_window >= at ? status.text() : "");
+    const bool may_be_cause = !report && scanner_.reports().front().last_seen + report_window >= at;
+    record_as_traceback(0, may_be_cause ? status.text() : "");
   }
   const auto outcome = [&](ExitCause cause) { return Outcome{cause, status.text(), std::nullopt}; };
   const auto was_logged = [&](const auto& matches) {
@@ -448,10 +448,18 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
       return outcome(ExitCause::disk_fault);
     }
     if (was_logged(mentions_port_in_use)) return outcome(ExitCause::port_in_use);
-    if (!report || faults.is_connecting || (faults.is_starting && is_waiting_error(*report)) ||
-        (faults.is_restarting && is_lock_error(*report)) ||
-        (faults.may_have_lost_dependency && is_lost_connection(*report))) {
-      return outcome(ExitCause::unexplained);
+    if (!report) return outcome(ExitCause::unexplained);
+    const bool is_expected = (faults.is_starting && is_waiting_error(*report)) ||
+                             (faults.is_restarting && is_lock_error(*report)) ||
+                             (faults.may_have_lost_dependency && is_lost_connection(*report));
+    if (is_expected || faults.is_connecting) {
+      Crash traceback = crash_of(*report);
+      traceback.exit = status.text();
+      tracebacks_->add(std::move(traceback));
+      Outcome excused = outcome(ExitCause::unexplained);
+      excused.may_be_bug =
+          !is_expected && !suggests_outage(report->message + " " + report->root_cause);
+      return excused;
     }
   }
   if (is_bare_abort) {  // C has no exceptions: a program prints the error and aborts

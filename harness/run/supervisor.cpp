@@ -423,6 +423,8 @@ void Supervisor::explain_exit(Node& node) {
     crashes_.add(*outcome.crash);
   }
   if (outcome.cause == ExitCause::host_disk_full) note_full_disk(node);
+  // A worker serves no client, so it may have finished starting long before.
+  if (outcome.may_be_bug && node.works_in_background) node.has_given_up = true;
   const bool is_unexplained = outcome.cause == ExitCause::unexplained;
   node.is_between_runs = node.is_worker && is_unexplained && outcome.exit == ExitStatus().text();
   if (node.is_service && is_unexplained && !node.is_between_runs) count_early_exit(node, outcome);

@@ -363,6 +363,16 @@ TEST(ExitCause, a_service_may_fail_to_start_but_not_by_a_bug) {
   EXPECT_FALSE(is_excused(node_uncaught("TypeError: x is not a function"), true));
 }
 
+TEST(ExitCause, an_excused_exception_is_named_and_is_in_doubt_unless_it_suggests_an_outage) {
+  const FaultExposure faults{.is_starting = true, .is_connecting = true};
+  ExitedProcess poisoned(python_uncaught("ValueError: 12.50"));
+  EXPECT_TRUE(poisoned.exit("exit 1", faults).may_be_bug);
+  EXPECT_EQ(poisoned.tracebacks.distinct.at(0).message, "ValueError: 12.50");
+  for (const char* error : {"BusyLoadingError: Redis is loading", "EOFError: no data"}) {
+    EXPECT_FALSE(ExitedProcess(python_uncaught(error)).exit("exit 1", faults).may_be_bug) << error;
+  }
+}
+
 TEST(ExitCause, a_disk_that_no_fault_has_filled_is_the_hosts) {
   const std::string full = python_uncaught("OSError: [Errno 28] No space left on device");
   EXPECT_EQ(ExitedProcess(full).exit("exit 1", {.uses_host_disk = true}).cause,

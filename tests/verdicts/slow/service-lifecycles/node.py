@@ -39,6 +39,12 @@ if name.startswith("api"):
         threading.Timer(1.5, os._exit, [1]).start()
     serve(forward)
 threading.Thread(target=serve, args=[keep], daemon=True).start()
+if is_restarted and mode == "unset-later":
+    print(os.environ["MAIL_HOST"])
+if is_restarted and mode == "poisoned" and not os.path.exists("taken"):
+    os.mkdir("taken")
+    time.sleep(1.5)
+    print(int("12.50"))
 time.sleep({"wedged": 0, "resets": 2.5, "unset": 1.2, "recycles": 2, "standby": 0}.get(mode, 600))
 if mode == "resets":
     call(store, "POST", "/reset")

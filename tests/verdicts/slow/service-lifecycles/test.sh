@@ -10,6 +10,10 @@ run 2 resets 'restart = false'
 expect_output 'before a job had finished'
 run 2 unset
 expect_output 'check its .environment.'
+run 2 unset-later
+expect_output 'check its .environment.'
+run 2 poisoned
+expect_output 'after it logged .ValueError'
 run 2 standby
 expect_output 'no work is missing'
 run 2 one-broken
@@ -35,3 +39,8 @@ END
 sed -i '/sidecar/d; s/api-1/n1/' plan.toml
 expect_exit 2 faultrig run --plan plan.toml --settle 3s
 expect_output 'emptied at every start'
+
+# The empty file in {data} is not the database.
+sed -i '/^setup/d; s|touch /tmp/pids/pid|touch booted \&\& echo rows >/tmp/app.db|' target.toml
+expect_exit 2 faultrig run --plan plan.toml --settle 3s
+expect_output 'keep its data in /tmp/app.db'
