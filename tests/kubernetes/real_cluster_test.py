@@ -97,7 +97,9 @@ class RealClusterTest(unittest.TestCase):
             name,
             *image,
         )
-        self.assertLessEqual(len((self.folder / "target.toml").read_text().splitlines()), 11)
+        schema, *settings = (self.folder / "target.toml").read_text().splitlines()
+        self.assertRegex(schema, "^#:schema ")
+        self.assertLessEqual(len(settings), 11)
 
     def start(self, *words):
         process = subprocess.Popen(
