@@ -16,6 +16,7 @@
 #include "checkers/invariants/capped_list.hpp"
 #include "checkers/promises.hpp"
 #include "experiment/suspicion.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/plan/manifest_services.hpp"
@@ -341,9 +342,9 @@ class ControlRuns::Examination {
 Instruments ControlRuns::suspects_in(const Trial& trial) const {
   const RunRecord& record = trial.run.record;
   Instruments suspects = instruments_of(record.plan);
-  if (suspects.any() || (record.plan.backend != "local" && record.plan.backend != "docker")) {
-    return suspects;
-  }
+  const BackendTraits backend = traits_of(record.plan.backend);
+  const bool can_trap_waits = backend.runs_in_namespaces || backend.runs_in_containers;
+  if (suspects.any() || !can_trap_waits) return suspects;
   const auto moved_clock = [](const FaultRecord& one) {
     return one.family == "clock" && one.took_effect;
   };
