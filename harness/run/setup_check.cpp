@@ -402,8 +402,11 @@ void SetupCheck::conclude(RunRecord& record) {
     const Rejections& rejections = kind.rejections;
     const bool has_lasted = rejections.last.time - rejections.first >= short_timeout_;
     if (is_always_rejected(kind) && (is_evident(kind) || has_lasted)) reject_request(rejections);
-    if (!first_success_ && kind.gateway_errors.count >= min_rejections)
+    // With fast clocks, the whole run may be over before a server has warmed up.
+    if (!first_success_ && kind.gateway_errors.count >= min_rejections &&
+        clock_speed(record.plan) == 1) {
       reject_request(kind.gateway_errors);
+    }
     if (record.recovery && name == last_failed_kind_ && kind.is_suspect && !kind.has_succeeded) {
       record.recovery->setup_doubt = fmt::format(
           "no `{}` request has worked in this run, so the setup may be wrong; check it with "
