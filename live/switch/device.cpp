@@ -131,7 +131,13 @@ std::array<unsigned char, 6> Device::hardware_address() const {
 void tune_namespace() {
   write_setting("/proc/sys/net/ipv6/conf/all/disable_ipv6", "1");
   write_setting("/proc/sys/net/ipv6/conf/default/disable_ipv6", "1");
-  write_setting("/proc/sys/net/ipv4/tcp_rto_max_ms", "1000");
+  if (!write_setting("/proc/sys/net/ipv4/tcp_rto_max_ms", "1000")) return;
+  // TCP gives up after a number of retries, and these now take a second each. With the default
+  // numbers, a short fault would end connections silently and leave their other ends half open.
+  write_setting("/proc/sys/net/ipv4/tcp_orphan_retries", "100");  // for closed sockets
+  write_setting("/proc/sys/net/ipv4/tcp_syn_retries", "120");
+  write_setting("/proc/sys/net/ipv4/tcp_synack_retries", "60");
+  write_setting("/proc/sys/net/ipv4/tcp_retries2", "255");  // the maximum; Linux waits 15 minutes
 }
 
 }  // namespace faultrig::live
