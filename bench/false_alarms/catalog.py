@@ -31,10 +31,13 @@ class KnownBug:
     checkers: list[str]
     pattern: str = ""
     needs_unsynced_reads: bool = False
+    needs_uncommitted_transaction: bool = False
 
     def matches(self, system: str, finding: Finding) -> bool:
         is_ours = system in self.systems and finding.checker in self.checkers
         if self.needs_unsynced_reads and not finding.is_from_unsynced_reads:
+            return False
+        if self.needs_uncommitted_transaction and not finding.has_uncommitted_transaction:
             return False
         return is_ours and bool(re.search(self.pattern, finding.reason))
 

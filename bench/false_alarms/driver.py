@@ -22,6 +22,7 @@ from catalog import read_known_bugs, read_systems
 from outcomes import Journal, Outcome, delete_valid_runs, read_outcome
 from summary import has_alarm, summary
 from unsynced_reads import is_explained_by_unsynced_reads
+from zookeeper_logs import has_uncommitted_transaction
 
 RUNS_PER_ROUND = 36  # For each system. A search needs this many to try most families of faults.
 RUNS_PER_SINGLE_RUN = 6
@@ -170,6 +171,14 @@ def note_unsynced_reads(outcome: Outcome, options: argparse.Namespace) -> None:
     ]
 
 
+def note_uncommitted_transactions(outcome: Outcome, options: argparse.Namespace) -> None:
+    step = options.output / outcome.folder
+    outcome.findings = [
+        replace(one, has_uncommitted_transaction=has_uncommitted_transaction(step / one.folder))
+        for one in outcome.findings
+    ]
+
+
 def positive(text: str) -> int:
     if int(text) <= 0:
         raise argparse.ArgumentTypeError("must be positive")
@@ -234,6 +243,8 @@ def main() -> int:
     for name in {name for bug in bugs if bug.needs_unsynced_reads for name in bug.systems}:
         for outcome in results.get(name, []):
             note_unsynced_reads(outcome, options)
+    for outcome in results.get("zookeeper", []):
+        note_uncommitted_transactions(outcome, options)
     print(summary(results, bugs, measurement.broken, options.output))
     outcomes = [outcome for some in results.values() for outcome in some]
     if has_alarm(outcomes, bugs):

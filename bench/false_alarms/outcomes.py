@@ -22,6 +22,7 @@ class Finding:
     folder: str  # Of one such run, relative to the step's folder.
     runs: int = 1
     is_from_unsynced_reads: bool = False
+    has_uncommitted_transaction: bool = False
 
 
 @dataclass

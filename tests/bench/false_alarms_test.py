@@ -4,6 +4,7 @@ import re
 import runpy
 import shutil
 import signal
+import struct
 import subprocess
 import sys
 import tempfile
@@ -151,6 +152,23 @@ class Driver(unittest.TestCase):
         module = runpy.run_path(str(SOURCES / "unsynced_reads.py"))
         reads = [one["type"] for one in module["without_suspect_reads"](events)[3::3]]
         self.assertEqual(reads, ["ok", "fail", "ok"])
+
+    def test_a_transaction_is_uncommitted_if_one_log_alone_keeps_it_past_its_epoch(self) -> None:
+        module = runpy.run_path(str(SOURCES / "zookeeper_logs.py"))
+
+        def has_one(*logs: list[int]) -> bool:
+            for number, zxids in enumerate(logs):
+                folder = self.folder / f"nodes/n{number}/data/version-2"
+                folder.mkdir(parents=True, exist_ok=True)
+                records = [struct.pack(">qiqiqc", 0, 20, 0, 0, zxid, b"B") for zxid in zxids]
+                (folder / "log.1").write_bytes(b"".join([bytes(16), *records, bytes(64)]))
+            return bool(module["has_uncommitted_transaction"](self.folder))
+
+        first, second, next_epoch = 0x100000001, 0x100000002, 0x200000001
+        whole, shorter = [first, second, next_epoch], [first, next_epoch]
+        self.assertTrue(has_one(whole, shorter, shorter))
+        self.assertFalse(has_one(whole, whole, shorter))
+        self.assertFalse(has_one([first, second], shorter, shorter))
 
     def test_a_search_that_ends_early_is_followed_by_another(self) -> None:
         self.script("valid", "valid", "short")
