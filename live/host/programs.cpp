@@ -73,7 +73,9 @@ std::vector<std::string> reference_node_names(const std::filesystem::path& folde
   std::ifstream list(folder / "node_names.txt");
   for (std::string name; list >> name;) names.push_back(name);
   for (const auto& entry : std::filesystem::directory_iterator(folder)) {
-    if (entry.is_symlink() && std::filesystem::read_symlink(entry).filename() == "faultrig_nodes") {
+    std::error_code missing;  // a copy of the folder may have hard links for the symbolic ones
+    if (entry.path().filename() != "faultrig_nodes" &&
+        std::filesystem::equivalent(entry, folder / "faultrig_nodes", missing)) {
       names.push_back(entry.path().filename());
     }
   }
