@@ -248,7 +248,7 @@ bool suggests_outage(std::string_view message) {
       "conn", "socket", "pipe", "eof", "closed", "timeout", "timed", "deadline", "reach", "route",
       "network", "dial", "resol", "getaddrinfo", "fetch", "http", "url", "status", "retr",
       // A response that was cut off
-      "incomplete", "reply", "response", "end of", "protocol", "terminat", "abort",
+      "incomplete", "reply", "response", "end of", "protocol", "terminat", "abort", "(char 0)",
       // A server that is not ready
       "available", "ready", "starting", "loading", "shutting", "recover", "leader", "primary",
       "readonly", "read-only", "lock", "lease", "operational", "database", "server", "broker"};

@@ -368,7 +368,8 @@ TEST(ExitCause, an_excused_exception_is_named_and_is_in_doubt_unless_it_suggests
   ExitedProcess poisoned(python_uncaught("ValueError: 12.50"));
   EXPECT_TRUE(poisoned.exit("exit 1", faults).may_be_bug);
   EXPECT_EQ(poisoned.tracebacks.distinct.at(0).message, "ValueError: 12.50");
-  for (const char* error : {"BusyLoadingError: Redis is loading", "EOFError: no data"}) {
+  for (const char* error : {"BusyLoadingError: Redis is loading", "EOFError: no data",
+                            "JSONDecodeError: Expecting value: line 1 column 1 (char 0)"}) {
     EXPECT_FALSE(ExitedProcess(python_uncaught(error)).exit("exit 1", faults).may_be_bug) << error;
   }
 }
