@@ -204,11 +204,13 @@ class OneCounter {
     const Prefix& certain = ended_prefixes_[range.certain];
     const std::int64_t sum = options_.initial + certain.positive + certain.negative;
     if (range.certain == 0 && range.choices() > 0) {
-      return fmt::format("it did not have to show any add yet, and {} may have taken effect",
-                         count_of(range.choices(), "add"));
+      return fmt::format("it may show any combination of {}", count_of(range.choices(), "add"));
     }
-    return fmt::format("{} was certain when it began, and {} more may have taken effect", sum,
-                       count_of(range.choices(), "add"));
+    if (range.choices() == 0) {
+      return fmt::format("{} was certain when it began, and no other add was in doubt", sum);
+    }
+    return fmt::format("{} was certain when it began, and {} may have taken effect", sum,
+                       count_of(range.choices(), "more add"));
   }
 
   void tell_out_of_bounds(const Operation& read, const Range& range) {

@@ -58,7 +58,7 @@ WayOn way_to_repeat(const Report& report) {
   std::string remark =
       record.faults.empty()
           ? "The nodes' timing varies, so it may take several attempts."
-          : "The faults are injected at the same times, but the nodes' timing varies, so it may "
+          : "The faults follow the same schedule, but the timing of a live run varies, so it may "
             "take several attempts.";
   if (traits_of(record.plan.backend).runs_in_namespaces && !is_application(record)) {
     remark += " With QEMU, --backend vm --until-anomaly finds a failing run that is deterministic.";

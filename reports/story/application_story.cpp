@@ -211,6 +211,15 @@ const Operation* last_processed(const Report& report, const Operation& projected
   return newest;
 }
 
+// Returns when a read first showed the request, or when it ended if none did.
+Time first_shown(const Report& report, const Operation& add) {
+  const auto read = std::ranges::find_if(report.operations, [&](const Operation& one) {
+    return one.f == "read" && one.output.is_list() &&
+           std::ranges::count(one.output.as_list(), add.input) > 0;
+  });
+  return ended_at(read == report.operations.end() ? add : *read);
+}
+
 // Returns the period in which the request must have gone missing.
 SuspectPeriod explain_missing(const Report& report, const RequestHistory& request,
                               const std::string& property, Chapter& chapter) {
@@ -270,6 +279,9 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
   const Operation* const newest = property == "stalled" ? last_processed(report, last) : nullptr;
   if (newest != nullptr) {
     period.from = newest->invoke_time;
+    // Faults that began well after the last progress did not stop it.
+    const Time stopped = std::max(first_shown(report, *newest), ended_at(request.attempts.back()));
+    period.to = std::min(period.to, stopped + std::chrono::seconds(2));
     chapter.steps.push_back(
         {fmt::format("Nothing that was first sent after {} has arrived.", seconds(period.from))});
   }

@@ -115,6 +115,11 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
   moment.complete_time = first.at;
   moment.node = first.node;
   chapter.faults = active_faults(record, std::span(&moment, 1));
+  const auto had_ended = [&](const ActiveFault& fault) {
+    return fault.record->ended.value_or(Time::max()) < first.at;
+  };
+  chapter.are_faults_earlier =
+      !chapter.faults->empty() && std::ranges::all_of(*chapter.faults, had_ended);
   const bool is_service = std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
     return node.name == first.node && !node.service.empty();
   });

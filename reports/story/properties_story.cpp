@@ -378,10 +378,11 @@ void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
     explain_initial_count(*report.record, chapter);
     if (verdict.checker == "unique-ids" && first.operations.size() > 1) {
       const auto pair = std::span(first.operations).first(2);  // later copies prove nothing more
-      chapter.steps.emplace_back(fmt::format(
+      chapter.headline = capital(chapter.steps.front().text);
+      chapter.steps.front().text = fmt::format(
           "{} returned it at {}, and {} at {}.", pair.front().node, seconds(ended_at(pair.front())),
           pair.front().node == pair.back().node ? "again" : pair.back().node,
-          seconds(ended_at(pair.back()))));
+          seconds(ended_at(pair.back())));
       chapter.faults = active_faults(
           *report.record, pair, SuspectPeriod{pair.front().invoke_time, ended_at(pair.back())});
     }

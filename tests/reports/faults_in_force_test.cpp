@@ -183,6 +183,32 @@ TEST(ActiveFaults, of_a_duplicate_id_are_those_before_its_second_use) {
   EXPECT_EQ(run.ranking(), (std::vector{1, 2}));
 }
 
+TEST(ActiveFaults, of_stalled_work_end_soon_after_its_last_progress) {
+  FaultyRun run;
+  run.inject("pause-one", 1.2, 1.5);
+  run.inject("kill-one", 20, 21);
+  run.operations = {make_operation(0, "add", 1, {}, Outcome::ok, 1, 1.1, "n1"),
+                    make_operation(0, "add", 2, {}, Outcome::ok, 1.6, 1.7, "n1"),
+                    make_operation(1, "read", {}, Value::list({1}), Outcome::ok, 2, 2.1, "n1"),
+                    make_operation(1, "read", {}, Value::list({1}), Outcome::ok, 40, 40.1, "n1")};
+  number_events(run.operations);
+  Operation last_read = run.operations.back();
+  last_read.output = Value::list({});
+  run.violate("stalled", {run.operations[1], last_read}, true);
+  run.verdicts.front().checker = "exactly-once";
+  EXPECT_EQ(run.ranking(), std::vector{1});
+}
+
+TEST(ActiveFaults, one_that_ended_just_before_a_crash_is_not_called_active) {
+  FaultyRun run;
+  run.inject("pause-one", 3, 4.5);
+  run.record.crashes = CrashList{{{"x", "x", {}, {}, "SIGABRT", "n1", at_seconds(5)}}};
+  run.verdicts = {{std::string(checks::crashes), Validity::invalid, "", {"n1 crashed"}, {}, {}}};
+  expect_part(story(run.report()), "Faults before that\n  #1 ");
+  run.record.faults.front().ended = at_seconds(6);
+  expect_part(story(run.report()), "Active faults at that time\n  #1 ");
+}
+
 RC_GTEST_PROP(ActiveFaults, those_that_overlap_a_cited_operation_come_first, ()) {
   FaultyRun run;
   std::vector<Operation> cited;
