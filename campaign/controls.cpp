@@ -39,6 +39,7 @@ constexpr int plain_runs_if_faults_are_not_needed = 2;
 constexpr int plain_runs_if_faults_are_needed = 4;
 // A finding that stays unconfirmed gets another run without instruments when it is seen again.
 constexpr int max_reviews = 3;
+constexpr std::string_view awaits_controls = "count only once control runs have confirmed them";
 
 // Returns the form of a finding by which it is recognized in other runs.
 Finding identity_of(const Finding& finding) { return failure_of({&finding, 1}).value_or(finding); }
@@ -70,6 +71,7 @@ bool ran_to_completion(const Trial& trial) {
 // Removing one kind from a random schedule would change the others, so it becomes a script.
 void remove_stalls(RunPlan& plan, const RunRecord& record) {
   if (!is_scripted(plan)) {
+    plan.nemesis_options.set("generated", true);
     const Time end = record.main_ended.value_or(record.ready.value_or(Time{}) + plan.duration);
     for (const FaultRecord& fault : record.faults) {
       if (!fault.order.is_nil()) plan.fault_script.push_back(repeatable_step(fault, end));
@@ -181,8 +183,7 @@ void note_pending_controls(Trial& trial) {
   const Instruments instruments = instruments_of(record.plan);
   if (trial.result.validity != Validity::invalid || !instruments.any()) return;
   record.warnings.push_back(
-      fmt::format("findings under {} count only once control runs have confirmed them",
-                  describe_instruments(instruments)));
+      fmt::format("findings under {} {}", describe_instruments(instruments), awaits_controls));
 }
 
 // One finding under review.
@@ -359,6 +360,9 @@ Instruments ControlRuns::suspects_in(const Trial& trial) const {
 
 std::vector<Trial> ControlRuns::review(Trial& trial) {
   if (runner_.traits().is_deterministic) return {};
+  std::erase_if(trial.run.record.warnings,
+                [](const std::string& warning) { return warning.ends_with(awaits_controls); });
+  if (ran_to_completion(trial)) suspect_checks_.learn_from(trial);
   if (trial.result.validity != Validity::invalid) {
     const auto paged = std::ranges::find_if(trial.result.verdicts, is_unknown_for_page_size);
     return paged == trial.result.verdicts.end() ? review_unknown_outcomes(trial)
@@ -368,6 +372,7 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
 }
 
 std::vector<Trial> ControlRuns::review_findings(Trial& trial) {
+  review_setup(trial);
   review_missing_work(trial);
   if (trial.result.validity != Validity::invalid) return {};
   if (!suspects_in(trial).any()) {
@@ -382,7 +387,10 @@ std::vector<Trial> ControlRuns::review_findings(Trial& trial) {
   for (Case& subject : cases) examination.decide(subject);
   std::vector<Trial> runs = examination.take_runs();
   std::erase_if(runs, [](const Trial& run) { return !run.request.plan; });  // never started
-  for (Trial& run : runs) review_missing_work(run);
+  for (Trial& run : runs) {
+    review_setup(run);
+    review_missing_work(run);
+  }
 
   const std::lock_guard lock(mutex_);
   close_cases(cases, runs, trial);
@@ -461,6 +469,31 @@ std::vector<Trial> ControlRuns::review_page_size(Trial& trial, const std::string
   trial.proved_by_control = reason;
   runs.insert(runs.begin(), std::move(*control));
   return runs;
+}
+
+void ControlRuns::review_setup(Trial& trial) {
+  RunResult& result = trial.result;
+  if (result.validity != Validity::invalid) return;
+  const auto is_confirmed = [&](const Finding& finding) {
+    const std::lock_guard lock(mutex_);
+    return confirmed_.contains(identity_of(finding).name());
+  };
+  std::map<std::string, std::string> reasons;
+  for (Finding& finding : std::exchange(result.findings, {})) {
+    const std::string mistake = suspect_checks_.mistake_behind(finding.check, trial);
+    if (mistake.empty() || is_confirmed(finding)) {
+      result.findings.push_back(std::move(finding));
+      continue;
+    }
+    const std::string cause = "a run without faults points to the setup: " + mistake;
+    reasons.try_emplace(finding.check,
+                        fmt::format("`{}` is unconfirmed: {}", shown(finding.name()), cause));
+    note_explained(finding, cause, trial);
+  }
+  if (reasons.empty()) return;
+  downgrade_checks(result.verdicts, result.findings, reasons);
+  downgrade_checks(trial.run.judgement.verdicts, result.findings, reasons);
+  if (result.findings.empty()) mark_run_unknown(trial);
 }
 
 void ControlRuns::review_missing_work(Trial& trial) {

@@ -10,6 +10,8 @@
 // the instrument alone, nor in most runs with the instrument and the faults other than stalls. That
 // keeps the rare bugs that only many fast runs reach. Any other finding is unconfirmed.
 //
+// A finding is unconfirmed without any new run if suspect_checks.hpp attributes it to the setup.
+//
 // Updates that are missing get the control runs of missing_work.hpp first, with or without an
 // instrument.
 //
@@ -29,6 +31,7 @@
 
 #include "campaign/masked_losses.hpp"
 #include "campaign/missing_work.hpp"
+#include "campaign/suspect_checks.hpp"
 #include "runner/runner.hpp"
 
 namespace faultrig {
@@ -89,6 +92,8 @@ class ControlRuns {
   // Tests whether a list that stopped at a usual page size really has pages. Returns the control
   // run that confirms stopped work instead, if any.
   std::vector<Trial> review_page_size(Trial& trial, const std::string& check);
+  // Sets aside the run's findings that `suspect_checks_` attributes to the setup.
+  void review_setup(Trial& trial);
   // Sets the run's finding of missing updates aside if `missing_work_` finds a harmless cause.
   void review_missing_work(Trial& trial);
   // Lists a finding as unconfirmed because of `cause`, and keeps the first run that it applies to.
@@ -104,6 +109,7 @@ class ControlRuns {
 
   Runner& runner_;
   Cancellation cancellation_;
+  SuspectChecks suspect_checks_;
   MissingWorkControls missing_work_;
   MaskedLossControls masked_losses_;
   mutable std::mutex mutex_;  // guards the members below; findings are keyed by `failure_of`'s name

@@ -159,7 +159,7 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
     if (first_advances_.contains(replica.node)) return "";
     nodes.push_back(replica.node);
   }
-  const bool never_replicated = first_advances_.size() == 1 && !is_scripted(record.plan);
+  const bool never_replicated = first_advances_.size() == 1 && !has_user_script(record.plan);
   if ((!had_time && !never_replicated) || nodes.empty()) return "";
   return fmt::format(
       "{} never left position 0{}, so the setup may be wrong; check the "

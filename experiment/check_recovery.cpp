@@ -95,9 +95,9 @@ void excuse(Verdict& verdict, WhyUnknown why, const std::string& because) {
 }
 
 // The doubt becomes the first reason, which the headline shows.
-void blame_setup(Verdict& verdict, const std::string& doubt) {
+void blame_setup(Verdict& verdict, const std::string& doubt, const char* subject = "") {
   if (doubt.empty() || verdict.validity != Validity::invalid) return;
-  excuse(verdict, {UnknownCause::no_recovery}, doubt);
+  excuse(verdict, {UnknownCause::no_recovery, subject}, doubt);
   std::rotate(verdict.reasons.begin(), verdict.reasons.end() - 1, verdict.reasons.end());
 }
 
@@ -123,6 +123,24 @@ void excuse_starvation(Verdict& verdict, const RunRecord& record) {
   excuse(verdict, {UnknownCause::no_recovery},
          fmt::format("the host was overloaded, so the system may not be at fault: {}",
                      record.recovery->starvation));
+}
+
+// A node that listens late has not failed to recover if it got less time than its first start took.
+void excuse_slow_start(Verdict& verdict, const RunRecord& record,
+                       std::span<const Operation> operations) {
+  const auto has_served_since = [&](const std::string& node) {
+    return std::ranges::any_of(operations, [&](const Operation& one) {
+      return one.node == node && one.outcome == Outcome::ok && one.invoke_time > record.healed;
+    });
+  };
+  if (record.ready <= record.recovery->timeout ||
+      !std::ranges::all_of(record.recovery->not_listening, has_served_since)) {
+    return;
+  }
+  excuse(verdict, {UnknownCause::no_recovery},
+         fmt::format("it served requests later, and even the first start took {} on this host; "
+                     "raise `recovery.within`",
+                     seconds(record.ready.value_or(Time{}))));
 }
 
 std::string describe_pending(const PendingChange& pending, const RunRecord& record) {
@@ -351,6 +369,9 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
                 "add it to `client.done`");
   }
   excuse_starvation(verdict, record);
+  if (verdict.reasons.size() == recovery.not_listening.size()) {
+    excuse_slow_start(verdict, record, operations);
+  }
   if (is_slow) {
     excuse(verdict, {UnknownCause::no_recovery},
            "these requests may simply take longer than the clients wait; try a longer --timeout");
@@ -403,9 +424,11 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
                             "every change, or use `catch_up.command`",
                             replica.node, *replica.position, goal));
     } else if (replica.reported > *wait.began + wait.timeout / 10) {
-      add_doubt(verdict, {UnknownCause::no_recovery},
-                fmt::format("{} was still catching up after {}: it was at {}, and {}", replica.node,
-                            seconds(wait.timeout), *replica.position, goal));
+      add_doubt(
+          verdict, {UnknownCause::no_recovery},
+          fmt::format("{} advanced, but had not caught up after {}: it reached {} at {}, and {}",
+                      replica.node, seconds(wait.timeout), *replica.position,
+                      seconds(replica.reported), goal));
     } else {
       verdict.validity = Validity::invalid;
       verdict.reasons.insert(
@@ -419,7 +442,7 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
   if (wait.behind.empty() && !wait.setup_doubt.empty()) {
     add_doubt(verdict, {UnknownCause::untried_rule}, wait.setup_doubt);
   }
-  blame_setup(verdict, wait.setup_doubt);
+  blame_setup(verdict, wait.setup_doubt, suspect_setup);
   excuse_starvation(verdict, record);
   if (wait.missed_lines) {
     excuse(

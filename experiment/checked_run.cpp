@@ -285,7 +285,7 @@ void downgrade_anomalies(const std::string& why, Judgement& judgement, UnknownCa
     if (verdict.validity != Validity::invalid) continue;
     verdict.validity = Validity::unknown;
     verdict.reasons.insert(verdict.reasons.begin(), why);
-    verdict.why = {cause, cause == UnknownCause::undecided ? possible_anomaly : ""};
+    verdict.why = {cause, cause == UnknownCause::undecided ? suspect_setup : ""};
     verdict.evidence = {};
   }
 }

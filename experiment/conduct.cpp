@@ -89,8 +89,7 @@ std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const Targe
   if (!has_templates && !is_json && plan.workload == "bank") return std::nullopt;
   return ClientFacts{has_templates, max_setup_wait(plan),
                      has_other_path(client.text("read", ""), client.text("write", "")),
-                     !plan.fault_script.empty(),
-                     start.time_since_epoch() / std::chrono::seconds(1)};
+                     has_user_script(plan), start.time_since_epoch() / std::chrono::seconds(1)};
 }
 
 // Returns whether the load resumes between healing and the final reads. It does not in a replicated

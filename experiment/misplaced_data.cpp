@@ -170,7 +170,7 @@ void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement
     }
     verdict.validity = Validity::unknown;
     verdict.reasons.insert(verdict.reasons.begin(), why);
-    verdict.why = {UnknownCause::undecided, is_invalid ? possible_anomaly : "data folder"};
+    verdict.why = {UnknownCause::undecided, is_invalid ? suspect_setup : "data folder"};
     verdict.evidence = {};
   }
 }

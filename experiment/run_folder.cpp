@@ -68,7 +68,7 @@ bool looks_beyond_history(const std::string& checker) {
 // The responses, the nodes' files or control runs have cast doubt on what the history shows.
 bool was_set_aside(const Verdict& verdict) {
   return verdict.validity == Validity::unknown &&
-         (verdict.why.subject == possible_anomaly || verdict.why.subject == unconfirmed_anomaly);
+         (is_possible_anomaly(verdict.why.subject) || verdict.why.subject == unconfirmed_anomaly);
 }
 
 // For a run.json without `typed_findings`. It has only their names, or in the first release none.

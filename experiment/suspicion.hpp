@@ -23,7 +23,7 @@ inline const Verdict* suspicion_in(std::span<const Verdict> verdicts) {
                                    why.cause == UnknownCause::node_down ||
                                    why == WhyUnknown{UnknownCause::no_success, "final read"};
     return verdict.validity == Validity::unknown &&
-           (why.subject == possible_anomaly || (has_not_recovered && !may_stay_down));
+           (is_possible_anomaly(why.subject) || (has_not_recovered && !may_stay_down));
   });
   return found == verdicts.end() ? nullptr : &*found;
 }

@@ -76,8 +76,10 @@ std::vector<std::string> read_allowed(const RunPlan& plan, const FaultScene& sce
 // values are nobody's business, and released plans hold wrong ones.
 void check_tables(const RunPlan& plan) {
   plan.nemesis_options.expect_only(declared::nemesis_options().names());
-  // A run reads this key only after its faults, which is too late to refuse a wrong value.
-  declared::nemesis_options().at("membership_works").boolean(plan.nemesis_options);
+  // A run reads these keys too late to refuse a wrong value.
+  for (const char* name : {"generated", "membership_works"}) {
+    declared::nemesis_options().at(name).boolean(plan.nemesis_options);
+  }
   const std::vector<std::string> tables = declared::fault_families().names();
   for (const Options& options : plan.fault_options) {
     const std::string table = options.table().substr(options.table().find('.') + 1);

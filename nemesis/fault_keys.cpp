@@ -132,6 +132,9 @@ const Key& nemesis_options() {
             boolean("membership_works", false,
                     "Whether `[membership]` has worked in other runs, so that even the first "
                     "change of this run must complete."),
+            boolean("generated", false,
+                    "Whether faultrig wrote the script, as in a search. Existing data and mistakes "
+                    "in the setup are then handled as under random faults."),
             boolean("scripted", false, "Disables random faults even if the script is empty.")},
            trigger_keys()}));
   return key;

@@ -263,6 +263,7 @@ void LiveSearch::inspect_control(const Trial& trial) {
 // Otherwise the same finding would spoil run after run, and might hide a real one.
 void LiveSearch::avoid_instrument_of(const Trial& trial) {
   const Instruments instruments = instruments_of(trial.run.record.plan);
+  if (!instruments.any()) return variation_.trap_waits();  // it was a hang under a clock fault
   const Finding& finding = trial.unconfirmed.front();
   if (instruments.fast_clocks && speed_->distrust_fast_clocks(finding)) return;
   if (!instruments.stalls) return;

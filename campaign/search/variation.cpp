@@ -12,6 +12,7 @@
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/secret.hpp"
 #include "harness/random.hpp"
+#include "harness/run/setup_check.hpp"
 #include "nemesis/fault.hpp"
 #include "nemesis/long_faults.hpp"
 #include "runner/backend.hpp"
@@ -46,6 +47,20 @@ Options& family_options(RunPlan& plan, const std::string& family) {
 
 void set_unless_given(Options& options, const std::string& name, Value value) {
   if (!options.has(name)) options.set(name, std::move(value));
+}
+
+// Adds a fault that lasts until the end of the run. A user's setup first gets some time without it,
+// since many mistakes are recognized by what happens before the first fault.
+Options& add_probe_fault(RunPlan& plan, const char* kind) {
+  Options& step = plan.fault_script.emplace_back("", "nemesis.script");
+  step.set("fault", kind);
+  step.set("for_ms", plan.duration.count());
+  if (plan.has_own_manifest()) {
+    const milliseconds delay = plan.duration / 4;
+    step.set("at_ms", delay.count());
+    plan.duration += delay;
+  }
+  return step;
 }
 
 }  // namespace
@@ -169,10 +184,17 @@ RunPlan PlanVariation::resolved(RunPlan plan) const {
   return resolve_variant(std::move(plan), source_, default_).plan;
 }
 
+void PlanVariation::trap_waits() {
+  set_unless_given(own_backend_options(asked_), "trap_waits", true);
+}
+
 RunPlan PlanVariation::seeded(std::uint64_t seed) const {
   RunPlan plan = asked_;
   plan.seed = seed;
   plan.clear_expectation();  // it is that of the whole campaign
+  if (!is_scripted(asked_) && has_user_setup(default_.plan, default_.manifest)) {
+    plan.nemesis_options.set("generated", true);  // for the probes and shrunk plans made from it
+  }
   return plan;
 }
 
@@ -209,11 +231,9 @@ std::optional<RunPlan> PlanVariation::sync_test(std::uint64_t seed) const {
   if (!has_group("power")) return std::nullopt;
   RunPlan plan = smoke_test(seed);
   plan.duration *= 2;  // some systems sync only once a second
-  Options& step = plan.fault_script.emplace_back("", "nemesis.script");
-  step.set("fault", "disk-slow");
+  Options& step = add_probe_fault(plan, "disk-slow");
   step.set("targets", Value(Value::List{Value("all")}));
   step.set("sync_delay_ms", 1);
-  step.set("for_ms", plan.duration.count());
   if (!has_group("kill") || is_application(default_.manifest)) return plan;
   Options& kill = plan.fault_script.emplace_back("", "nemesis.script");
   kill.set("fault", "kill-one");
@@ -244,11 +264,9 @@ RunPlan PlanVariation::speed_test(std::uint64_t seed, int speed, bool has_stalls
   if (speed > 1 && !has_own_load() && is_unspecified(&RunPlan::rate)) set_rate(plan, light_rate);
   if (speed > 1) own_backend_options(plan).set("speed", speed);
   if (!has_stalls) return plan;
-  Options& step = plan.fault_script.emplace_back("", "nemesis.script");
-  step.set("fault", "stall");
+  Options& step = add_probe_fault(plan, "stall");
   step.set("percent", 10);
   step.set("max_ms", 1);
-  step.set("for_ms", plan.duration.count());
   return plan;
 }
 

@@ -56,6 +56,8 @@ class PlanVariation final : public FaultVariation {
 
   // Excludes from later plans every fault that needs this capability.
   void leave_out(Capability need, const std::string& reason);
+  // Turns `trap_waits` on in later plans, unless the user has set it. The backend must support it.
+  void trap_waits();
 
   // Returns the clock speed if the user, the backend or the checks have fixed it. Otherwise later
   // plans use the speed given to `set_speed`, unless their workload checks timing.

@@ -100,6 +100,10 @@ bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest) {
          !plan.client_options.entries().empty();
 }
 
+bool has_user_script(const RunPlan& plan) {
+  return !plan.fault_script.empty() && !plan.nemesis_options.boolean("generated", false);
+}
+
 std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http) {
   const auto says = [&](std::string_view words) { return error.find(words) != std::string::npos; };
   if (says("expected a number")) return "Set `client.answer` to the field that holds the value.";
@@ -137,7 +141,8 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   }
   if (says("expected field")) {
     return "Set `client.answer` to the field that holds the value, or remove it if the whole body "
-           "is the value. A key that does not exist must give null in that field, or status 404.";
+           "is the value. If reads have a key, one that does not exist must give null in that "
+           "field, or status 404.";
   }
   if (is_http && error_prefix(error) == "malformed reply") {
     return "Set `client.answer` to the part of the response that the workload expects, such as "

@@ -30,6 +30,10 @@ namespace faultrig {
 // whose protocol is fixed.
 bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest);
 
+// Returns whether the faults come from a script that the user wrote, and whose timing must be kept.
+// False for the scripts of a search and of control runs, which stand in for random faults.
+bool has_user_script(const RunPlan& plan);
+
 // Returns advice on what to change in the manifest if every `operation` fails with this error.
 std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http);
 

@@ -399,7 +399,7 @@ int chapter_rank(const Verdict& verdict) {
   if (verdict.validity != Validity::invalid) {
     return verdict.why.subject == unconfirmed_anomaly ? 3
            : verdict.checker == checks::recovery ||
-                   (verdict.checker == checks::crashes && verdict.why.subject == possible_anomaly)
+                   (verdict.checker == checks::crashes && is_possible_anomaly(verdict.why.subject))
                ? 4
                : 5;
   }

@@ -14,6 +14,7 @@
 #include "campaign/search/live_search.hpp"
 #include "campaign/search/search.hpp"
 #include "campaign/seeds.hpp"
+#include "checkers/possible_anomaly.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "runner/backend.hpp"
 
@@ -306,6 +307,65 @@ TEST(ControlRuns, count_like_any_run_if_they_find_another_bug) {
   EXPECT_EQ(tally.anomalies, (decltype(tally.anomalies){{"crashes: bug", 1}}));
   ASSERT_EQ(tally.unconfirmed.size(), 1U);
   EXPECT_EQ(tally.unconfirmed.front().name, "crashes: artifact");
+}
+
+// A campaign whose runs crash while `crash` is set.
+struct SuspectSetup : testing::Test {
+  void blame_setup(const std::string& check, const std::vector<std::string>& faults) {
+    Trial trial = instrumented_run(system, false, faults);
+    trial.result.findings.clear();
+    Verdict& verdict = trial.result.verdicts.front();
+    trial.result.validity = verdict.validity = Validity::unknown;
+    verdict.checker = check;
+    verdict.why = {UnknownCause::undecided, suspect_setup};
+    verdict.reasons = {"a variable is unset"};
+    controls.review(trial);
+  }
+  Validity next_run() {
+    Trial trial = instrumented_run(system, false, {"kill-one"});
+    controls.review(trial);
+    return trial.result.validity;
+  }
+
+  std::string crash = "x";
+  MockSystem system{mock_plan(""), [this](const MockRun&) { return crash; }};
+  ControlRuns controls{system, {}};
+};
+
+TEST_F(SuspectSetup, explains_later_findings_until_a_run_passes_the_check) {
+  blame_setup("crashes", {});
+  EXPECT_EQ(next_run(), Validity::unknown);
+  ASSERT_EQ(controls.unconfirmed().size(), 1U);
+  EXPECT_TRUE(controls.unconfirmed().front().reason.ends_with("a variable is unset"));
+  crash = "";
+  EXPECT_EQ(next_run(), Validity::valid);
+  crash = "x";
+  EXPECT_EQ(next_run(), Validity::invalid);
+}
+
+TEST_F(SuspectSetup, leaves_other_checks_alone) {
+  blame_setup("catch-up", {});
+  EXPECT_EQ(next_run(), Validity::invalid);
+}
+
+TEST_F(SuspectSetup, needs_a_run_without_faults) {
+  blame_setup("crashes", {"kill-one"});
+  EXPECT_EQ(next_run(), Validity::invalid);
+}
+
+TEST_F(SuspectSetup, does_not_withdraw_a_finding_that_has_counted) {
+  EXPECT_EQ(next_run(), Validity::invalid);
+  blame_setup("crashes", {});
+  EXPECT_EQ(next_run(), Validity::invalid);
+}
+
+TEST(ControlRuns, remove_the_warning_that_they_are_pending) {
+  MockSystem system(mock_plan(""), [](const MockRun&) { return "x"; });
+  Trial trial = instrumented_run(system, true, {});
+  note_pending_controls(trial);
+  ASSERT_EQ(trial.run.record.warnings.size(), 1U);
+  ControlRuns(system, {}).review(trial);
+  EXPECT_TRUE(trial.run.record.warnings.empty());
 }
 
 }  // namespace

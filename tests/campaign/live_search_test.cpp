@@ -40,6 +40,16 @@ std::set<std::string> kinds_in(const RunPlan& plan) {
   return kinds;
 }
 
+TEST(PlanVariation, traps_waits_on_request_unless_the_user_has_turned_that_off) {
+  const auto traps_waits = [](PlanVariation variation) {
+    variation.trap_waits();
+    RunPlan plan = variation.with_everything_varied(1);
+    return own_backend_options(plan).boolean("trap_waits", false);
+  };
+  EXPECT_TRUE(traps_waits(variation_of()));
+  EXPECT_FALSE(traps_waits(variation_of("[local]\ntrap_waits = false\n")));
+}
+
 TEST(PlanVariation, gives_every_group_a_turn_and_leaves_out_corruption) {
   PlanVariation variation = variation_of();
   const std::vector<FaultGroup> groups = variation.groups();
@@ -482,6 +492,7 @@ TEST(VariedRuns, that_are_unknown_prevent_a_valid_result_only_if_they_are_suspic
                                                {{undecided, "linearizable"}, false},
                                                {{no_recovery, awaits_operator}, false},
                                                {{undecided, possible_anomaly}, true},
+                                               {{undecided, suspect_setup}, true},
                                                {{node_down, "n2"}, true},
                                                {{no_recovery}, true}};
   for (const auto& [why, is_suspicious] : cases) {

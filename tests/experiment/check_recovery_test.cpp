@@ -64,6 +64,20 @@ TEST(CheckRecovery, timeouts_count_only_for_requests_that_used_to_be_fast) {
   EXPECT_EQ(run.validity(), Validity::unknown);
 }
 
+TEST(CheckRecovery, a_late_restart_is_unknown_if_the_first_start_was_as_slow) {
+  using std::chrono::seconds;
+  UnservedRun run("not-sent: n3: Connection refused");
+  run.record.recovery = RecoveryRecord{seconds(2), false, {}, {"n3"}};
+  run.record.ready = seconds(3);
+  run.operations[1].node = "n3";
+  EXPECT_EQ(run.validity(), Validity::invalid);  // it never came back
+  run.operations[1].outcome = Outcome::ok;
+  run.operations[1].error.reset();
+  EXPECT_EQ(run.validity(), Validity::unknown);
+  run.record.ready = seconds(1);
+  EXPECT_EQ(run.validity(), Validity::invalid);
+}
+
 TEST(CheckCatchUp, only_a_replica_that_has_stopped_is_a_violation) {
   using std::chrono::seconds;
   const auto validity_with = [](std::vector<CatchUpRecord::Replica> behind) {

@@ -1,0 +1,1 @@
+../../miswired-replicas/node.py
