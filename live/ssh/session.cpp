@@ -116,9 +116,13 @@ class SshSession::Implementation {
     const Step step(*this, patience);
     set_options(patience);
     if (ssh_connect(session_.get()) != SSH_OK) {
-      fail("cannot connect to", "",
-           fmt::format("is it up, and does sshd listen on port {}?{}", host_.port,
-                       host_.jump.empty() ? "" : " Does the jump host allow the connection?"));
+      const std::string hint =
+          fmt::format("is it up, and does sshd listen on port {}?{}", host_.port,
+                      host_.jump.empty() ? "" : " Does the jump host allow the connection?");
+      // Give the same message whether libssh or the kernel times out first.
+      if (std::string_view(ssh_get_error(session_.get())).starts_with("Timeout connecting"))
+        throw EnvironmentError("cannot connect to", where_, ETIMEDOUT, hint);
+      fail("cannot connect to", "", hint);
     }
     set_socket_options();
     check_host_key();

@@ -92,6 +92,9 @@ TEST(ssh_lease, a_control_process_that_is_cut_off_is_not_waited_for) {
     for (int host = 0; host < 3; ++host) hosts.cut_off(host, true);
     ::kill(run, SIGKILL);  // its farewell reaches nobody
     hosts.wait(run, "output");
+    EXPECT_TRUE(await([&] { return hosts.leftovers().empty(); })) << hosts.leftovers();
+    // sshd keeps its own session until it hears that the connection is gone.
+    for (int host = 0; host < 3; ++host) hosts.cut_off(host, false);
     EXPECT_TRUE(hosts.await_clean()) << hosts.leftovers();
   });
 }

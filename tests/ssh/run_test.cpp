@@ -207,6 +207,9 @@ TEST(ssh_run, a_host_that_vanishes_ends_the_run_and_what_was_seen_is_judged) {
     EXPECT_TRUE(says(end, "no response within") || says(end, "lost the connection")) << end.output;
     EXPECT_TRUE(fs::exists(folder / "verdict.json"));
     EXPECT_EQ(hosts.faultrig({"check", "runs/latest"}).exit_code, 2) << "no anomaly, half a run";
+    EXPECT_TRUE(await([&] { return hosts.leftovers().empty(); })) << hosts.leftovers();
+    // sshd keeps its own session until it hears that the connection is gone.
+    hosts.cut_off(2, false);
     EXPECT_TRUE(hosts.await_clean()) << hosts.leftovers();
   });
 }
