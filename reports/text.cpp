@@ -8,6 +8,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/transactions/transaction_checker.hpp"
+#include "harness/crash/crash_scanner.hpp"
 #include "harness/plan/spellings.hpp"
 #include "reports/fault_activity.hpp"
 #include "reports/hours.hpp"
@@ -186,7 +187,12 @@ std::string painted(Validity validity, bool colour) {
 
 std::vector<std::string> warnings_of(const RunRecord& record) {
   std::vector<std::string> warnings = crash_warnings(record);
-  warnings.insert(warnings.end(), record.warnings.begin(), record.warnings.end());
+  // Faults cause many routine tracebacks, which must not crowd out what qualifies the verdict.
+  const auto bugs = std::ranges::count_if(record.tracebacks.distinct, [](const Crash& traceback) {
+    return suggests_programming_error(traceback.message);
+  });
+  const auto leading = std::min(std::ssize(warnings), std::clamp<std::ptrdiff_t>(bugs, 1, 2));
+  warnings.insert(warnings.begin() + leading, record.warnings.begin(), record.warnings.end());
   for (const NodeRecord& node : record.nodes) {
     if (node.deaths.empty() || has_crashed(record, node.name)) continue;
     const std::size_t more = node.deaths.size() - 1;

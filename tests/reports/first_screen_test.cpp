@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "reports/text.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {
@@ -79,6 +80,16 @@ TEST(FirstScreen, text_of_nodes_stays_text) {
   StaleRun run;
   run.record.warnings = {"n1 said \033[2J"};
   EXPECT_EQ(screen_of(run.report()).find('\033'), std::string::npos);
+}
+
+TEST(Warnings, about_the_verdict_come_before_most_routine_tracebacks) {
+  RunRecord record;
+  Crash routine;
+  routine.message = "ConnectionResetError: Connection reset by peer";
+  routine.nodes = {"api"};
+  record.tracebacks.distinct.assign(8, routine);
+  record.warnings = {"unknown outcomes may hide losses"};
+  EXPECT_EQ(warnings_of(record).at(1), record.warnings.front());
 }
 
 }  // namespace
