@@ -52,6 +52,7 @@
 #include "runner/program_target.hpp"
 #include "runner/progress.hpp"
 #include "runner/read_logs.hpp"
+#include "runner/row_ids.hpp"
 #include "runner/service_mistakes.hpp"
 #include "runner/service_startup.hpp"
 #include "runner/transcript_writer.hpp"
@@ -172,6 +173,7 @@ class LiveRunner final : public InProcessRunner {
     JudgedRun run = judge_run(std::move(record), history_of_run(folder.path()), workload);
     const Options client =
         live::merged_client_options(experiment.manifest.client, plan.client_options);
+    if (plan.has_own_manifest() && client.has("read")) doubt_row_ids(run, workload);
     if (run.judgement.validity == Validity::invalid && client.text("protocol", "") == "http" &&
         find_workload(plan.workload) != nullptr && plan.has_own_manifest()) {
       // Some mistakes, such as a wrong column, also show without a transcript.

@@ -23,6 +23,8 @@ Value as_amount_if_possible(const Value& value);
 // wrong column would appear to work until a request fails. Clients therefore skip the first unused
 // number, which only such a read can return.
 bool shows_row_ids(const Value& list, std::int64_t skipped);
+// After this many elements, clients skip another number, in case the IDs start where they do.
+inline constexpr std::int64_t elements_before_second_skip = 2;
 // Returns the completion that reports a setup mistake: a read listed row IDs instead of elements,
 // since it contains `skipped`, a number that no client sent.
 Completion row_ids_mistake(std::int64_t skipped);

@@ -6,6 +6,7 @@
 
 #include "harness/generators/basics.hpp"
 #include "harness/generators/run_facts.hpp"
+#include "workloads/application_replies.hpp"
 #include "workloads/existing_data.hpp"
 
 namespace faultrig {
@@ -309,7 +310,12 @@ void RequestLedger::note_read(ProcessId process, const Value::List& elements) {
     arrived_.insert(element);
     has_duplicate_ = has_duplicate_ || is_repeat;
   }
-  if (sent_.empty() && !skipped_) skipped_ = unused_after(0);
+  if (sent_.empty() && !skipped_) {
+    std::int64_t number = unused_after(0);
+    skipped_ = number;
+    for (int i = 0; i <= elements_before_second_skip; ++i) number = unused_after(number);
+    second_skipped_ = number;
+  }
   const auto missing =
       std::ranges::find_if(accepted_, [&](const Value& one) { return !shown.contains(one); });
   is_complete_ = missing == accepted_.end();
@@ -324,7 +330,10 @@ bool RequestLedger::has_overtaken_request() const {
 
 std::int64_t RequestLedger::unused_after(std::int64_t last) const {
   std::int64_t next = last + 1;
-  while (existing_.contains(next) || sent_.contains(next) || next == skipped_) ++next;
+  while (existing_.contains(next) || sent_.contains(next) || next == skipped_ ||
+         next == second_skipped_) {
+    ++next;
+  }
   return next;
 }
 

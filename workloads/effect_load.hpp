@@ -63,7 +63,7 @@ class RequestLedger {
   std::vector<Value> accepted_;
   std::set<Value> arrived_;
   std::set<Value> existing_;  // elements that were read before any client sent them
-  std::optional<std::int64_t> skipped_;
+  std::optional<std::int64_t> skipped_, second_skipped_;
   std::map<ProcessId, std::size_t> accepted_before_read_;
   bool is_complete_ = false, has_duplicate_ = false, has_lag_ = false;
 };

@@ -403,7 +403,10 @@ class AfterFirstReads final : public Generator {
       operation->value = Value();
     }
     if (operation != nullptr && operation->value.is_integer()) {
-      operation->value = operation->value.as_integer() + data_->first_unused_element;
+      const std::int64_t number = operation->value.as_integer();
+      const bool skips = facts_.has_templates && data_->first_unused_element > 0 &&
+                         number >= elements_before_second_skip;
+      operation->value = number + data_->first_unused_element + (skips ? 1 : 0);
     }
     return offer;
   }

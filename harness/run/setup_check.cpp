@@ -250,7 +250,11 @@ void SetupCheck::note_success(const Event& event, const Event& request) {
   }
   has_update_ = has_update_ || (event.type == EventType::ok && event.f != "read");
   const Value& value = event.value;
-  const bool is_empty = value.is_nil() || (value.is_list() && value.as_list().empty());
+  // These two workloads keep existing rows in their reads.
+  const bool has_only_old_rows = (workload_ == "exactly_once" || workload_ == "delivery") &&
+                                 !has_read_back_ && !shows_update(event);
+  const bool is_empty =
+      has_only_old_rows || value.is_nil() || (value.is_list() && value.as_list().empty());
   const bool shows_nothing = event.f == "acquire" || event.f == "release"
                                  ? event.type != EventType::ok
                                  : (event.f == "read" || event.f == "dequeue") && is_empty;

@@ -66,7 +66,8 @@ def route(method, path):
     if mode == "one-batch" and len(orders) > 30:  # a late worker catches up, and then keeps up
         shown = []
     numbers = [int(order) if order.isdigit() else order for order in shown]
-    return 200, {"orders": [{"id": order, "row": row} for row, order in enumerate(numbers, 1)]}
+    rows = enumerate(numbers, int(mode[-1]) if mode.startswith("rows-from-") else 1)
+    return 200, {"orders": [{"id": order, "row": row} for row, order in rows]}
 
 
 serve(route)
