@@ -30,7 +30,9 @@ def answer(request):
         return {"type": "error", "code": 11}
     if mode == "garbles":
         request["value"] = -request["value"]
-    merge({key: [items.get(key, [0])[0] + 1, node, request.get("value")]})
+    # One Lamport clock for all keys. With a version per key, the store is not causally convergent.
+    version = max((item[0] for item in items.values()), default=0) + 1
+    merge({key: [version, node, request.get("value")]})
     if mode == "denies" and request["value"] % 2:
         return {"type": "error", "code": 11}
     return {"type": request["type"] + "_ok"}
