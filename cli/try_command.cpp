@@ -142,6 +142,19 @@ std::vector<TryStep> with_other_nodes(const Experiment& experiment) {
   return steps;
 }
 
+bool reads_rows(const RunPlan& plan) {
+  return plan.workload == "exactly_once" || plan.workload == "delivery";
+}
+
+// A run reads rarely, because its lists grow long.
+void read_rows_more_often(Experiment& experiment) {
+  constexpr int read_weight = 33;
+  Options& options = experiment.plan.workload_options;
+  if (!reads_rows(experiment.plan) || options.has("read_weight")) return;
+  options.set("read_weight", read_weight);
+  experiment.workload = read_workload(experiment.plan);
+}
+
 // Sends one request at a time, so that each response is printed with its own request.
 class OneAtATime final : public Generator {
  public:
@@ -174,7 +187,7 @@ class Tryout final : public RunObserver {
     const Options client =
         live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
     is_http_ = client.text("protocol", "") == "http" && !client.has("command");
-    if (is_exactly_once_ || experiment.plan.workload == "delivery") rows_.emplace();
+    if (reads_rows(experiment.plan)) rows_.emplace();
     if (experiment.plan.workload == "counter") counts_.emplace();
     if (!is_http_ || is_script_) return;
     if (experiment.plan.workload == "lock" && experiment.plan.clients > 1) locks_.emplace();
@@ -238,6 +251,7 @@ class Tryout final : public RunObserver {
       problem = fmt::format("The invariant `{}` is already broken without faults, so check it: {}",
                             broken.property, broken.what);
     }
+    if (problem.empty() && rows_) problem = rows_->row_ids();
     if (problem.empty()) problem = failed_query(record);
     if (problem.empty() && (!has_success_ || !(is_done_ || has_passed_setup_))) {
       problem = "Too few requests succeeded. Check `client.protocol`, the port and the logs.";
@@ -606,6 +620,7 @@ ExitCode try_command(RunFlags flags) {
   std::string next_command = experiment.command;
   constexpr std::string_view no_faults = " --faults none";
   next_command.erase(std::min(next_command.find(no_faults), next_command.size()), no_faults.size());
+  read_rows_more_often(experiment);
   Tryout tryout(experiment);
   experiment.plan.duration = tryout.max_duration();
   experiment.workload = [&tryout, make = experiment.workload] {

@@ -10,4 +10,8 @@ expect_output 'row IDs'
 for first in 2 3 8; do
   orders 2 "rows-from-$first" "${ids[@]}" --set workload.within_ms=500
   expect_output 'row IDs'
+  try=(faultrig try ./applications/orders.toml --set "target.mode=rows-from-$first")
+  expect_exit 1 "${try[@]}" "${ids[@]}"
+  expect_output 'row IDs'
+  expect_exit 0 "${try[@]}"
 done
