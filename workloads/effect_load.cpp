@@ -33,6 +33,8 @@ constexpr Duration max_interrupted_job_wait = std::chrono::minutes(3);
 constexpr Duration max_backlog_wait = std::chrono::minutes(10);
 // How long to watch for late duplicates, if effects appear at once and if they lag.
 constexpr Duration watch_of_direct_effects = seconds(3), watch_of_background_work = seconds(10);
+// Rows that expire keep leaving the list, while a fault loses them all at once.
+constexpr Duration watch_of_vanishing_rows = seconds(5);
 
 Duration backoff_before(std::int64_t retry) {
   Duration backoff = first_backoff;
@@ -241,6 +243,10 @@ class EffectFinalPhase final : public Generator {
   }
 
   void see_read(const GeneratorContext& context, Time began) {
+    const auto vanished_before = std::exchange(vanished_, ledger_->vanished());
+    if (vanished_before && *vanished_before < ledger_->vanished() && watch_until_ == Time{}) {
+      watch_until_ = began + watch_of_vanishing_rows;
+    }
     if (step_ == Step::final_reads) return see_final_read(context, began);
     if (has_violation()) return begin(Step::final_reads, context.now);
     if (step_ == Step::check_retries) return begin(Step::concurrent_copies, context.now);
@@ -251,10 +257,10 @@ class EffectFinalPhase final : public Generator {
   void see_final_read(const GeneratorContext& context, Time began) {
     if (!first_read_) first_read_ = last_arrival_ = began;
     if (std::exchange(arrived_, ledger_->arrived()) < ledger_->arrived()) last_arrival_ = began;
-    const Time end = end_of_reads(context);
+    const Time end = std::max(end_of_reads(context), watch_until_);
     if (began >= end || has_violation()) step_ = Step::done;
     const Duration gap = std::clamp((began - *first_read_) / 10, min_read_gap, max_read_gap);
-    next_read_ = std::min(context.now + gap, end);
+    next_read_ = std::min(context.now + (began < watch_until_ ? min_read_gap : gap), end);
   }
 
   Time end_of_reads(const GeneratorContext& context) const {
@@ -280,7 +286,8 @@ class EffectFinalPhase final : public Generator {
   SharedLedger ledger_;
   Step step_;
   std::optional<Time> step_began_, first_read_;
-  Time last_success_{}, next_read_{}, last_arrival_{};
+  Time last_success_{}, next_read_{}, last_arrival_{}, watch_until_{};
+  std::optional<std::size_t> vanished_;  // as of the previous read
   std::deque<Request> queue_;
   std::map<WorkerId, Request> in_flight_;  // of a read, `not_before` is when it began
   std::int64_t last_element_ = 0;
@@ -316,6 +323,8 @@ void RequestLedger::note_read(ProcessId process, const Value::List& elements) {
     for (int i = 0; i <= elements_before_second_skip; ++i) number = unused_after(number);
     second_skipped_ = number;
   }
+  vanished_ = static_cast<std::size_t>(
+      std::ranges::count_if(arrived_, [&](const Value& one) { return !shown.contains(one); }));
   const auto missing =
       std::ranges::find_if(accepted_, [&](const Value& one) { return !shown.contains(one); });
   is_complete_ = missing == accepted_.end();
@@ -363,7 +372,7 @@ GeneratorPtr effect_final_phase(const EffectLoad& load,
 }
 
 Duration max_final_wait(const EffectLoad& load) {
-  return load.rules.within.value_or(max_backlog_wait) + 2 * max_read_gap;
+  return load.rules.within.value_or(max_backlog_wait) + watch_of_vanishing_rows + 2 * max_read_gap;
 }
 
 }  // namespace faultrig

@@ -50,7 +50,8 @@ class RequestLedger {
   const std::vector<Value>& accepted() const { return accepted_; }  // in order of acceptance
 
   std::size_t arrived() const { return arrived_.size(); }  // requests that some read has shown
-  bool is_complete() const { return is_complete_; }  // the last read showed all accepted requests
+  std::size_t vanished() const { return vanished_; }  // those of them that the last read lacked
+  bool is_complete() const { return is_complete_; }   // the last read showed all accepted requests
   // Whether an accepted request has never been seen, although the newest one has.
   bool has_overtaken_request() const;
   // Returns whether some read has listed a sent element more than once.
@@ -62,6 +63,7 @@ class RequestLedger {
   std::map<Value, bool> sent_;  // true if acknowledged
   std::vector<Value> accepted_;
   std::set<Value> arrived_;
+  std::size_t vanished_ = 0;
   std::set<Value> existing_;  // elements that were read before any client sent them
   std::optional<std::int64_t> skipped_, second_skipped_;
   std::map<ProcessId, std::size_t> accepted_before_read_;

@@ -7,3 +7,7 @@ expect_output 'was sent once, but the read shows it 2 times'
 expect_exit 2 faultrig run "${list[@]}" --faults none --duration 3s --rate 60 --seed 1 --set target.mode=window \
   --set workload.within_ms=4000 --set workload.retries=0
 expect_output 'Rows kept leaving the list'
+# The first row expires shortly before the deadline.
+expect_exit 2 faultrig run "${list[@]}" --faults none --duration 3500ms --rate 60 --seed 1 --set target.mode=window \
+  --set workload.within_ms=1000 --set workload.retries=0
+expect_output 'Rows kept leaving the list'
