@@ -80,8 +80,13 @@ TEST_F(Maelstrom, a_challenge_has_its_load_and_judges_its_targets) {
   ProgramRun easy("echo.py", {"--challenge", "1"});
   const Result passed = easy.wait();
   EXPECT_EQ(passed.exit_code, 0) << passed.output;
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+  const char *const duration = "75s", *const rate = "4";  // as many requests, at a rate it can keep
+#else
+  const char *const duration = "15s", *const rate = "20";
+#endif
   // Every message crosses all edges of the grid: more than 20 an operation.
-  ProgramRun wasteful("flood.py", {"--challenge", "3e", "--duration", "15s", "--rate", "20",
+  ProgramRun wasteful("flood.py", {"--challenge", "3e", "--duration", duration, "--rate", rate,
                                    "--set", "workload.quiet_ms=2000"});
   const Result missed = wasteful.wait();
   EXPECT_EQ(missed.exit_code, 1) << missed.output;
