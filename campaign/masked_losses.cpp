@@ -14,6 +14,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "experiment/suspicion.hpp"
 #include "reports/words.hpp"
+#include "workloads/parts.hpp"
 
 namespace faultrig {
 namespace {
@@ -26,6 +27,7 @@ constexpr int max_runs_with_late_dequeues = 3;  // each repeats the faults of an
 constexpr std::string_view no_faults_kind = "without faults";
 constexpr std::string_view lost_replies_kind = "with only lost replies";
 constexpr std::string_view reply_bursts_kind = "with short bursts of lost replies";
+constexpr std::string_view one_way_kind = "with lost replies to one-way transfers";
 constexpr std::string_view late_dequeues_kind = "that dequeues only after healing";
 
 struct LossControl {
@@ -74,6 +76,22 @@ RunPlan in_short_bursts(RunPlan plan) {
   return plan;
 }
 
+// Repeated transfers in all directions mostly cancel out. These add up in one account. They are few
+// and small, so that the others do not run out of money.
+RunPlan with_one_way_transfers(RunPlan plan) {
+  constexpr std::int64_t min_rate = 2, max_rate = 100;
+  const std::int64_t transfers =
+      options_of_workload("bank", plan.workload_options).integer("total") / 2;
+  const std::int64_t seconds = std::max<std::int64_t>(1, plan.duration / std::chrono::seconds(1));
+  const auto rate = static_cast<int>(std::clamp(transfers / seconds, min_rate, max_rate));
+  plan.rate = plan.rate == 0 ? rate : std::min(plan.rate, rate);
+  plan.given.emplace_back(&RunPlan::rate);
+  plan.workload_options.set("one_way", true);
+  plan.workload_options.set("max_transfer", 1);
+  plan.workload_options.set("load", "steady");
+  return plan;
+}
+
 std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& plain,
                                            const Value::List& links) {
   RunPlan plan = plain;
@@ -94,6 +112,9 @@ std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& pl
     step.set("for_ms", plan.duration.count() * 3 / 4);
     controls.push_back({lost_replies_kind, plan});
     controls.push_back({reply_bursts_kind, in_short_bursts(plan)});
+    if (plan.workload == "bank" && plan.workload_options.boolean("check_transfers", false)) {
+      controls.push_back({one_way_kind, with_one_way_transfers(in_short_bursts(plan))});
+    }
   }
   if (plain.workload == "queue" && plain.keep_last.count() == 0 &&
       plain.workload_options.boolean("drain", true) &&
@@ -117,16 +138,18 @@ bool is_undecided_check(const Verdict& verdict) {
          verdict.checker != checks::faults;
 }
 
-// Returns why the backlog alone may explain a finding of this plan, or an empty string.
-std::string why_backlog_may_explain(const Finding& finding, RunPlan plan,
-                                    const MaskedLossControls::MakeRun& make) {
-  if (finding.check != "total-queue") return "";
+// Returns why a control run's own load may explain its finding, or an empty string.
+std::string why_load_may_explain(const Finding& finding, std::string_view kind, RunPlan plan,
+                                 const MaskedLossControls::MakeRun& make) {
+  const bool has_backlog = kind == late_dequeues_kind && finding.check == "total-queue";
+  if (!has_backlog && kind != one_way_kind) return "";
   plan.fault_script.clear();
   const Trial run = make(std::move(plan), "with the same load and no faults");
   if (const std::string why = why_unfinished(run); !why.empty()) {
     return "its repetition without faults did not finish: " + why;
   }
   if (std::ranges::count(run.result.findings, finding.name(), &Finding::name) == 0) return "";
+  if (!has_backlog) return "so did one without faults; check what a transfer of 1 does";
   return "so did one without faults; if the queue has a size limit or an expiry time, raise it";
 }
 
@@ -154,14 +177,13 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
   MaskedLosses warning;
   bool is_last_control_masked = false;
   for (const auto& [kind, control, max_runs] : loss_controls_for(trial, plain, links)) {
-    if (kind == reply_bursts_kind && !is_last_control_masked) continue;
+    if ((kind == reply_bursts_kind || kind == one_way_kind) && !is_last_control_masked) continue;
     if (!take_turn(plan.workload, kind, max_runs)) continue;
     Trial run = make(control, kind);
     is_last_control_masked = unknown_anonymous_updates(run.result) >= min_unknown_outcomes;
     if (run.result.validity == Validity::invalid) {
       const Finding finding = run.result.findings.front();
-      const std::string doubt =
-          kind == late_dequeues_kind ? why_backlog_may_explain(finding, control, make) : "";
+      const std::string doubt = why_load_may_explain(finding, kind, control, make);
       std::string reason = fmt::format("a control run {} showed `{}`", kind, shown(finding.name()));
       if (!doubt.empty()) {
         reason += ", but " + doubt;

@@ -29,6 +29,7 @@ struct BankOptions {
   std::int64_t total = 0;
   std::int64_t max_transfer = 0;
   bool may_overdraw = false;
+  bool is_one_way = false;
   std::uint64_t read_weight = 0, transfer_weight = 0;
   bool has_final_reads = true;
   bool checks_transfers = false;
@@ -42,6 +43,7 @@ BankOptions read_bank_options(const Options& given) {
   bank.total = options.integer("total");
   bank.max_transfer = options.integer("max_transfer");
   bank.may_overdraw = options.boolean("may_overdraw");
+  bank.is_one_way = options.boolean("one_way");
   bank.has_final_reads = read_final_reads(options);
   bank.checks_transfers = options.boolean("check_transfers");
   bank.within = options.milliseconds("within_ms");
@@ -56,8 +58,9 @@ BankOptions read_bank_options(const Options& given) {
 
 OperationSpec draw(const BankOptions& bank, Random& random) {
   if (random.below(bank.read_weight + bank.transfer_weight) < bank.read_weight) return {"read"};
-  const std::int64_t from = random.between(0, bank.accounts - 1);
-  const std::int64_t step = random.between(1, bank.accounts - 1);
+  const std::int64_t last = bank.accounts - 1;
+  const std::int64_t from = random.between(0, bank.is_one_way ? last - 1 : last);
+  const std::int64_t step = bank.is_one_way ? last - from : random.between(1, last);
   return {"transfer", Value::map({{"amount", random.between(1, bank.max_transfer)},
                                   {"from", from},
                                   {"to", (from + step) % bank.accounts}})};

@@ -103,6 +103,7 @@ Keys store_workloads() {
              integer("total", 100, 0, max_money, "The sum of all balances."),
              integer("max_transfer", 5, 1, max_money, "The largest amount to transfer."),
              boolean("may_overdraw", false, "Whether a balance may be negative."),
+             boolean("one_way", false, "Whether all transfers go to the last account."),
              boolean("check_transfers", false,
                      "Whether to check that no transfer is lost or applied twice.")
                  .default_is("`true` for your own system"),

@@ -119,6 +119,12 @@ Ledger Ledger::with_funded_transfers() const {
   return copy;
 }
 
+Ledger Ledger::with_optional_transfers() const {
+  Ledger copy = *this;
+  for (auto& [accounts, flow] : copy.flows_) flow = {0, flow.certain + flow.possible};
+  return copy;
+}
+
 std::string Ledger::contradiction(const Value& balances, const Interpretation& reading) const {
   struct Change {
     Sum min = 0, max = 0;
@@ -223,7 +229,8 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
       break;
     }
     if (contradiction.empty() && !is_reversed) return verdict;
-    if (may_have_ignored && !is_reversed) {
+    if (may_have_ignored && !is_reversed &&
+        ledger.with_optional_transfers().contradiction(read->output).empty()) {
       add_doubt(
           verdict, {UnknownCause::undecided, possible_anomaly},
           fmt::format("transfers seem to be lost or repeated, or to move a wrong amount: {}. "

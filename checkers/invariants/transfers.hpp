@@ -37,6 +37,8 @@ class Ledger {
   // reads before it showed ample funds. Most others are too, if frequent reads never showed a
   // shortage. Reads may be stale, so a contradiction in that copy is no proof.
   Ledger with_funded_transfers() const;
+  // Returns a copy in which any transfer may have been ignored.
+  Ledger with_optional_transfers() const;
   // Returns why the transfers cannot have led to these balances; empty if they can, even if only
   // with all directions reversed, accounts counted from 1, or amounts multiplied by 100. Requires
   // initial balances.

@@ -63,6 +63,9 @@ TEST(MaskedLossControls, short_bursts_follow_if_lost_replies_leave_outcomes_unkn
   };
   EXPECT_EQ(faults_of_controls(0), (std::vector<std::size_t>{0, 1}));
   EXPECT_EQ(faults_of_controls(40), (std::vector<std::size_t>{0, 1, 24}));
+  plain.workload_options.set("check_transfers", true);
+  EXPECT_EQ(faults_of_controls(0), (std::vector<std::size_t>{0, 1}));
+  EXPECT_EQ(faults_of_controls(40), (std::vector<std::size_t>{0, 1, 24, 24}));
 }
 
 }  // namespace

@@ -96,6 +96,16 @@ TEST(Transfers, a_bank_that_never_declines_is_unknown_if_it_ignores_a_transfer_w
   EXPECT_EQ(bank.check(false).validity, Validity::unknown);
 }
 
+TEST(Transfers, ignored_transfers_do_not_explain_more_money_than_was_sent) {
+  for (const int times : {1, 2}) {
+    Bank bank;
+    bank.transfer(0, 2, 5, Outcome::ok, times);
+    bank.transfer(1, 2, 5, Outcome::info, 1);
+    bank.read();
+    EXPECT_EQ(bank.check(false).validity, times == 1 ? Validity::valid : Validity::invalid);
+  }
+}
+
 TEST(Transfers, a_poor_bank_that_always_moves_the_same_amount_is_never_valid) {
   for (unsigned seed = 0; seed < 100; ++seed) {
     std::mt19937 random(seed);
