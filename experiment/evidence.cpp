@@ -300,11 +300,12 @@ void doubt_unreadable_keys(std::span<const Operation> operations, const RunRecor
   for (const auto& [key, reads] : failed) {
     const bool has_lasted = reads.back()->invoke_time - reads.front()->invoke_time >= min_time;
     if (read.contains(key) || reads.size() < min_reads || !has_lasted) continue;
-    return add_doubt(verdict, {UnknownCause::no_success, "final read"},
-                     fmt::format("unlike other keys, key {} could not be read after healing, so "
-                                 "its value was not checked: {} reads failed, the last with {}",
-                                 printable(key.to_string()), reads.size(),
-                                 printable(reads.back()->error.value_or(""))));
+    return add_doubt(
+        verdict, {UnknownCause::no_success, "final read"},
+        fmt::format("unlike some other keys, key {} could not be read after healing, so "
+                    "its value was not checked: {} reads failed, the last with {}",
+                    printable(key.to_string()), reads.size(),
+                    printable(reads.back()->error.value_or(""))));
   }
 }
 

@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "checkers/history/shown_text.hpp"
 #include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
 #include "workloads/parts.hpp"
@@ -36,6 +38,18 @@ std::string without_thousands_separators(const std::string& text) {
   const bool is_grouped = groups.size() > 1 && whole<int>(groups.front()).has_value() &&
                           std::all_of(groups.begin() + 1, groups.end(), has_three_digits);
   return is_grouped ? strings::replace_all(text, ",", "") : text;
+}
+
+bool is_decimal_digit(char c) { return c >= '0' && c <= '9'; }
+
+// Returns the letters that touch a digit: "a" for "id-2a", and "" for "order-2".
+std::string letters_beside_digits(const std::string& text) {
+  std::string letters;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const bool touches = (i > 0 && is_decimal_digit(text[i - 1])) || is_decimal_digit(text[i + 1]);
+    if (touches && std::isalpha(static_cast<unsigned char>(text[i])) != 0) letters += text[i];
+  }
+  return letters;
 }
 
 // The path up to the end of the segment that has {key}; empty if it has no key.
@@ -89,6 +103,36 @@ Completion row_ids_mistake(std::int64_t skipped) {
                   "there before, so it seems to hold row IDs in place of the elements, or old rows "
                   "that appeared late",
                   skipped)};
+}
+
+std::optional<Completion> codes_mistake(const Value& list,
+                                        const std::function<bool(const Value&)>& was_sent) {
+  constexpr std::size_t min_forms = 6;  // a few may be prefixes, such as those of workers
+  std::set<std::string> forms;
+  for (const Value& row : list.as_list()) {
+    if (row.is_string()) forms.insert(letters_beside_digits(row.as_string()));
+  }
+  if (forms.size() < min_forms) return std::nullopt;
+
+  std::map<Value, std::string> form_of_element;
+  std::map<std::string, Value> examples;  // of the forms that elements have
+  std::size_t without_number = 0;
+  bool has_two_forms = false;  // of one element
+  for (const Value& row : list.as_list()) {
+    const Value element = as_number_if_possible(row);
+    if (!element.is_integer()) ++without_number;
+    if (!element.is_integer() || !was_sent(element)) continue;
+    const std::string form = row.is_string() ? letters_beside_digits(row.as_string()) : "";
+    examples.try_emplace(form, row);
+    if (form_of_element.try_emplace(element, form).first->second != form) has_two_forms = true;
+  }
+  const bool is_mostly_text = 2 * without_number > list.as_list().size();
+  if (examples.size() < 2 || !(has_two_forms || is_mostly_text)) return std::nullopt;
+  return Completion{
+      Outcome::info, Value(),
+      fmt::format("malformed reply: the list has codes such as {}, which seem to be random or "
+                  "hexadecimal IDs; it must have each element in decimal",
+                  printable(examples.rbegin()->second.to_string()))};
 }
 
 Completion structure_mistake(const Value& read, const std::set<Value>& written,

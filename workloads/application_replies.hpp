@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -28,6 +29,11 @@ inline constexpr std::int64_t elements_before_second_skip = 2;
 // Returns the completion that reports a setup mistake: a read listed row IDs instead of elements,
 // since it contains `skipped`, a number that no client sent.
 Completion row_ids_mistake(std::int64_t skipped);
+
+// Reports a list of codes, such as random or hexadecimal IDs, whose digits match elements only by
+// chance: "2a" and "2b" are not two copies of 2. Returns nullopt for any other list.
+std::optional<Completion> codes_mistake(const Value& list,
+                                        const std::function<bool(const Value&)>& was_sent);
 
 // Reports a read of one key, or a dequeue, that returned a list or an object. If one of its fields
 // has a written value, the error suggests that field for `key` under [client].

@@ -40,6 +40,8 @@ class EffectCodec final : public SetCodec {
         skipped && shows_row_ids(completion.value, *skipped)) {
       return row_ids_mistake(*skipped);
     }
+    const auto was_sent = [this](const Value& element) { return ledger_->was_sent(element); };
+    if (auto mistake = codes_mistake(completion.value, was_sent)) return *mistake;
     const auto is_structure = [](const Value& one) { return one.is_map() || one.is_list(); };
     if (ledger_->arrived() == 0 && !elements.empty() &&
         std::ranges::all_of(elements, is_structure)) {

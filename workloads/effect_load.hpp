@@ -46,6 +46,7 @@ class RequestLedger {
   std::vector<Value> unresolved(std::size_t max_others) const;
   // Returns the elements of all adds that were sent, acknowledged or not.
   std::set<Value> sent() const;
+  bool was_sent(const Value& element) const { return sent_.contains(element); }
   const std::set<Value>& existing() const { return existing_; }  // read before any client sent them
   const std::vector<Value>& accepted() const { return accepted_; }  // in order of acceptance
 

@@ -149,6 +149,10 @@ class WithoutExistingData final : public ForwardingCodec {
     if (data_->kind == DataKind::rows && value->is_list() && !data_->has_read_number) {
       if (auto mistake = whole_rows_mistake(*value, data_->rows, data_->written)) return *mistake;
     }
+    if (data_->kind == DataKind::rows && value->is_list() && data_->is_final) {
+      const auto is_new = [this](const Value& row) { return !is_old_row(row); };
+      if (auto mistake = codes_mistake(*value, is_new)) return *mistake;
+    }
     const bool is_structure = value->is_list() || value->is_map();
     if (data_->kind == DataKind::keys && is_structure && !data_->has_read_number) {
       return structure_mistake(*value, data_->written, "answer");

@@ -204,9 +204,10 @@ void LiveSearch::learn_from_sync_test(const Trial& trial) {
       variation_.leave_out(need, "this host cannot inject disk faults: " + result.reason());
     }
   } else if (result.updates_under_faults > 0 && !took_effect("disk-slow")) {
-    variation_.leave_out(Capability::power,
-                         "no node synced a file, so a power failure would lose acknowledged "
-                         "writes; --faults power shows it");
+    variation_.leave_out(
+        Capability::power,
+        "no node synced a file under load, so a power failure would lose acknowledged "
+        "writes; --faults power shows it");
   }
 }
 

@@ -82,8 +82,14 @@ bool reports_deleted_row(const std::string& text, const std::string& path) {
   const std::string own_objects = strings::lower_case(path) + ".meta.metadata";
   const auto marks_deletion = [](const std::string& name, const Value& value) {
     if (name == "deletedat" && value.is_number()) return value > Value(1);
-    // Go prints a time that is not set as the year 1.
-    if (name == "deletedat") return value.is_string() && value.as_string().starts_with('2');
+    // Go prints a time that is not set as the year 1, or as an sql.NullTime that is not valid.
+    if (name == "deletedat" && value.is_map()) return value.field_or_nil("valid") == Value(true);
+    if (name == "deletedat" && value.is_string()) {
+      const std::string& time = value.as_string();
+      constexpr std::size_t year_in_http_date = std::string_view("sun, 03 jan ").size();
+      return time.starts_with('2') ||
+             (time.ends_with(" gmt") && time.find('2', year_in_http_date) == year_in_http_date);
+    }
     if (name == "status" || name == "state") return value == Value("deleted");
     return (name == "deleted" || name == "isdeleted" || name == "tombstone") &&
            (value == Value(true) || value == Value(1));

@@ -10,6 +10,10 @@ namespace {
 TEST(ErrorBodies, a_deletion_time_may_be_a_number) {
   EXPECT_TRUE(reports_deleted_row(R"({"deleted_at": 1798890000})"));
   EXPECT_TRUE(reports_deleted_row(R"({"deletedAt": 1798890000.25})"));
+  EXPECT_TRUE(reports_deleted_row(R"({"deleted_at": "Sun, 03 Jan 2027 06:53:18 GMT"})"));
+  EXPECT_FALSE(reports_deleted_row(R"({"deleted_at": "Thu, 01 Jan 1970 02:00:00 GMT"})"));
+  EXPECT_TRUE(reports_deleted_row(R"({"DeletedAt": {"Time": "2027-01-03", "Valid": true}})"));
+  EXPECT_FALSE(reports_deleted_row(R"({"DeletedAt": {"Time": "0001-01-01", "Valid": false}})"));
   EXPECT_FALSE(reports_deleted_row(R"({"deleted_at": 0})"));
   EXPECT_FALSE(reports_deleted_row(R"({"deleted_at": null})"));
 }
