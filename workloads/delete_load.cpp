@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/generators/basics.hpp"
+#include "harness/run/operation_errors.hpp"
 
 namespace faultrig {
 namespace {
@@ -16,6 +17,13 @@ struct OwnKey {
   bool is_written = false;        // a write of it was acknowledged
   bool is_being_deleted = false;  // a deletion was invoked; no write comes after it
 };
+
+// An earlier attempt may have deleted the key, and many stores then reject every repetition.
+bool is_rejected_deletion(const Event& event) {
+  if (event.f != "delete" || !event.error || transport_failure_of(*event.error)) return false;
+  const std::string_view code = error_prefix(*event.error);
+  return code != "timeout" && code != "temporarily-unavailable";
+}
 
 class DeleteLoad {
  public:
@@ -49,7 +57,8 @@ class DeleteLoad {
       }
     }
     const auto place = static_cast<std::size_t>(happened.worker);
-    if (event.type != EventType::ok || event.f == "read" || place >= own_.size()) return;
+    const bool is_finished = event.type == EventType::ok || is_rejected_deletion(event);
+    if (!is_finished || event.f == "read" || place >= own_.size()) return;
     const auto own = std::ranges::find_if(
         own_[place], [&](const OwnKey& key) { return Value(key.key) == event.key; });
     if (own == own_[place].end()) return;

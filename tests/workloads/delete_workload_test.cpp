@@ -59,6 +59,22 @@ TEST(DeleteWorkload, AStoreThatForgetsForGoodIsValid) {
   }
 }
 
+TEST(DeleteWorkload, writes_continue_if_a_deleted_key_cannot_be_deleted_again) {
+  for (const int code : {13, 20, 22}) {
+    auto deleted = std::make_shared<std::set<Value>>();
+    const Answer loses_replies = [code, deleted, inner = store()](const Value& request) {
+      const Value reply = inner(request);
+      if (request.string_or("type", "") != "delete") return reply;
+      const bool is_first = deleted->insert(*request.find("key")).second;
+      return Value::map({{"type", "error"}, {"code", is_first ? 0 : code}});
+    };
+    const RunPlan plan = delete_plan();
+    Workload workload = make_workload(plan);
+    run_against(loses_replies, plan, workload);
+    EXPECT_GT(deleted->size(), 50u) << code;
+  }
+}
+
 TEST(DeleteWorkload, WhatComesBackIsFound) {
   const RunPlan plan = delete_plan();
   Workload workload = make_workload(plan);
