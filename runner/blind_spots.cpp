@@ -79,7 +79,7 @@ std::string blind_spot_of_queue(JudgedRun& run) {
       if (name != "possibly taken" || count == "0") continue;
       std::string text = fmt::format(
           "acknowledged elements that never came out ({}) may have been taken by dequeues with an "
-          "unknown outcome, or lost",
+          "unknown outcome, delayed or lost",
           count);
       if (!run.record.faults.empty()) return text + "; milder faults leave fewer in doubt";
       if (std::stoull(count) < min_missing) return text;
