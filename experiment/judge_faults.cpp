@@ -137,10 +137,12 @@ void judge_phases(const RunRecord& record, Verdict& verdict) {
 }
 
 std::string last_sign_before_exit(const RunRecord& record, const NodeName& node) {
-  for (const Crash& traceback : record.tracebacks.distinct) {
-    if (!traceback.exit.empty() && std::ranges::count(traceback.nodes, node) > 0 &&
-        !suggests_outage(traceback.message)) {
-      return fmt::format("after it logged `{}`", printable(traceback.message));
+  for (const auto is_routine : {suggests_outage, names_lost_connection}) {
+    for (const Crash& traceback : record.tracebacks.distinct) {
+      if (!traceback.exit.empty() && std::ranges::count(traceback.nodes, node) > 0 &&
+          !is_routine(traceback.message)) {
+        return fmt::format("after it logged `{}`", printable(traceback.message));
+      }
     }
   }
   return "without a crash report";
@@ -158,7 +160,8 @@ void judge_nodes(const RunRecord& record, Verdict& verdict) {
         std::ranges::count(record.recovery->revived, node.name) > 0) {
       add_doubt(verdict, {UnknownCause::node_down, node.name},
                 fmt::format("node {} exited unexpectedly{} {}; see {}, and "
-                            "allow the exit with `crashes.allow_status` if it is deliberate",
+                            "allow the exit with `crashes.allow_status` or "
+                            "`crashes.allow_patterns` if it is deliberate",
                             node.name, node.deaths.empty() ? "" : " (" + node.deaths.front() + ")",
                             last_sign_before_exit(record, node.name), node.log_file));
     }

@@ -22,6 +22,8 @@ constexpr std::size_t npos = std::string_view::npos;
 constexpr std::uint64_t max_gap = 30;
 // The message of an uncaught exception can have any length, but it is printed all at once.
 constexpr Duration max_burst = std::chrono::seconds(5);
+// Ruby prints the causes of an exception together with it.
+constexpr Duration max_cause_delay = std::chrono::milliseconds(500);
 
 // A line that is a report by itself. The message is the whole line, or the line from the marker on.
 struct Marker {
@@ -68,6 +70,7 @@ constexpr Marker markers[] = {
     {"Fatal error in ", "# Fatal error in ", Runtime::native, Severity::fatal, true, true},
     {"Fatal process ", "# Fatal process ", Runtime::native, Severity::fatal, true},
     {"Fatal Python error: ", "", Runtime::native, Severity::fatal, true},
+    {"Unhandled exception. ", "Exception", Runtime::dotnet, Severity::fatal, true},
     // Ruby, then Erlang and Elixir.
     {": [BUG] ", "", Runtime::native, Severity::fatal, false},
     {".rb:", "Error)", Runtime::script, Severity::logged, false},
@@ -131,6 +134,9 @@ bool is_ruby_exception(std::string_view line) {
           is_class_name(message.substr(open + 2, message.size() - open - 3)));
 }
 
+// Whether a logger has printed this Ruby exception. The interpreter's own line has no prefix.
+bool has_ruby_log_prefix(std::string_view line) { return line.find(' ') < line.find(":in "); }
+
 // "** (Store.Corrupt) gap in the log"
 bool is_elixir_exception(std::string_view line) {
   return line.starts_with("** (") && is_class_name(line.substr(4, line.find(") ") - 4));
@@ -163,7 +169,10 @@ std::string_view frame_in(std::string_view line) {
   if (text.starts_with('#') && strings::contains(text, " in ") && strings::contains(text, " 0x"))
     return after(" in ");
   if (text.starts_with("# C  ") || text.starts_with("# V  ")) return text.substr(5);  // HotSpot
+  if (text.starts_with('#') && contains_any(text, {"): ", "[internal function]: ", " {main}"}))
+    return after(" ");  // PHP
   if (!is_indented(line)) return {};
+  if (strings::contains(text, " called at ")) return text;  // Perl
   for (const std::string_view word : {"at ", "from ", "in function ", "in call from "}) {
     if (text.starts_with(word)) return stripped(text.substr(word.size()));
   }
@@ -242,7 +251,53 @@ bool is_failed_fetch(std::string_view message) {
                                 "TypeError: Failed to fetch", "TypeError: error sending request"});
 }
 
+// A missing module or extension is left out, since it is a mistake in the setup.
+bool is_perl_or_php_bug(std::string_view line) {
+  if (strings::contains(line, "Uncaught ")) {
+    return strings::contains(line, "Fatal error: ") &&
+           contains_any(line, {"Call to a member function", "Call to undefined method",
+                               "Uncaught TypeError", "Uncaught ArgumentCountError",
+                               "Uncaught DivisionByZeroError", "Uncaught AssertionError"});
+  }
+  return strings::contains(line, " line ") && !strings::contains(line, "forgot to load") &&
+         contains_any(line, {"Can't call method \"", "Can't locate object method \"",
+                             "Can't use an undefined value as", "while \"strict refs\" in use",
+                             "Not a HASH reference", "Not an ARRAY reference",
+                             "Not a CODE reference", "Illegal division by zero at"});
+}
+
+std::string without_locations(std::string_view message) {
+  std::string text;
+  bool is_in_method = false;  // "w.rb:5:in `rescue in poll': "
+  for (const std::string_view word : strings::split(message, ' ')) {
+    is_in_method = is_in_method || word.ends_with(":in");
+    if (!is_in_method && !strings::contains(word, ".rs:")) text.append(word).push_back(' ');
+    if (word.ends_with("':")) is_in_method = false;
+  }
+  return text;
+}
+
+bool names_lost_connection(std::string_view message) {
+  constexpr std::string_view signs[] = {
+      // No connection
+      "onnect", "ECONN", "SocketException", "o route to host", "is unreachable", "UNREACH",
+      "Communications link",
+      // No response in time
+      "imeout", "imed out", "TIMEDOUT", "eadline exceeded", "DeadlineExceeded", "DEADLINE_EXCEEDED",
+      // The other side closed the connection
+      "socket hang up", "ocket closed", "other side closed", "gone away", "went away",
+      "unexpected EOF", ": EOF", "end of file reached", "nexpected end of stream", "IncompleteRead",
+      "ended prematurely", "remature close", "sending to the backend",
+      // A server that is not ready
+      "navailable", "UNAVAILABLE", "Bad Gateway", "loading the dataset", "system is starting up",
+      "system is shutting down"};
+  const std::string text = without_locations(message);
+  return is_failed_fetch(message) ||
+         std::ranges::any_of(signs, [&](auto sign) { return strings::contains(text, sign); });
+}
+
 bool suggests_outage(std::string_view message) {
+  if (names_lost_connection(message)) return true;
   constexpr std::string_view signs[] = {
       // The network
       "conn", "socket", "pipe", "eof", "closed", "timeout", "timed", "deadline", "reach", "route",
@@ -252,7 +307,7 @@ bool suggests_outage(std::string_view message) {
       // A server that is not ready
       "available", "ready", "starting", "loading", "shutting", "recover", "leader", "primary",
       "readonly", "read-only", "lock", "lease", "operational", "database", "server", "broker"};
-  const std::string text = strings::lower_case(message);
+  const std::string text = strings::lower_case(without_locations(message));
   return std::ranges::any_of(signs, [&](auto sign) { return strings::contains(text, sign); });
 }
 
@@ -264,6 +319,9 @@ bool suggests_programming_error(std::string_view message) {
       // The JVM
       "NullPointer", "OutOfBounds", "ClassCast", "ConcurrentModification", "NoSuchElement",
       "ArithmeticException", "StackOverflow",
+      // .NET
+      "NullReferenceException", "OutOfRangeException", "KeyNotFoundException",
+      "InvalidCastException", "DivideByZeroException",
       // Python, Ruby and JavaScript
       "TypeError", "KeyError", "IndexError", "AttributeError", "NameError", "UnboundLocalError",
       "ZeroDivisionError", "RecursionError", "NoMethodError", "ReferenceError", "RangeError",
@@ -272,6 +330,7 @@ bool suggests_programming_error(std::string_view message) {
       "SQLSyntaxError", "error in your SQL syntax", "syntax error at or near",
       // Erlang
       "badmatch", "badarg", "badarith", "function_clause", "case_clause"};
+  if (is_perl_or_php_bug(message)) return true;
   return !is_failed_fetch(message) && std::ranges::any_of(signs, [&](std::string_view sign) {
     return message.find(sign) != message.npos;
   });
@@ -397,18 +456,45 @@ bool CrashScanner::continue_report(std::string_view line) {
     is_chained_ = true;
     return true;
   }
-  if (report.runtime != Runtime::jvm_or_node) return false;
-  for (const std::string_view label : {"Caused by: ", "[cause]: "}) {
-    if (!text.starts_with(label)) continue;
-    report.root_cause = text.substr(label.size());
-    expect_ = Expect::nothing;  // the frames of the outer exception are the ones to show
-    return true;
+  if (take_root_cause(line)) return true;
+  if (!is_next) return false;
+  if (report.runtime == Runtime::dotnet) return text.starts_with("--- End of ");
+  if (report.runtime == Runtime::script) {
+    return text == "Stack trace:" || text.starts_with("thrown in ") || text.starts_with("... ");
   }
-  if (is_next && (text.starts_with("Suppressed: ") || text.starts_with("... "))) {
+  if (report.runtime == Runtime::jvm_or_node &&
+      (text.starts_with("Suppressed: ") || text.starts_with("... "))) {
     expect_ = Expect::nothing;
     return true;
   }
   return false;
+}
+
+bool CrashScanner::take_root_cause(std::string_view line) {
+  CrashReport& report = reports_.back();
+  const std::string_view text = stripped(line);
+  if (report.runtime == Runtime::dotnet && text.starts_with("---> ")) {
+    report.root_cause = text.substr(5);
+    return true;
+  }
+  if (report.runtime == Runtime::jvm_or_node) {
+    for (const std::string_view label : {"Caused by: ", "[cause]: "}) {
+      if (!text.starts_with(label)) continue;
+      report.root_cause = text.substr(label.size());
+      expect_ = Expect::nothing;  // the frames of the outer exception are the ones to show
+      return true;
+    }
+  }
+  // Ruby's causes have no label, so a bug that follows an exception gets its own report.
+  const bool follows_stack = report.last_line + 1 == lines_ || previous_.starts_with("\tfrom ");
+  if (!follows_stack || report.first_seen + max_cause_delay < now_ || !is_ruby_exception(line) ||
+      !is_ruby_exception(report.message) || has_ruby_log_prefix(report.message) ||
+      suggests_programming_error(line)) {
+    return false;
+  }
+  report.root_cause = text;
+  expect_ = Expect::nothing;
+  return true;
 }
 
 // Python prints the outermost frame first and the exception last.
@@ -521,13 +607,12 @@ bool CrashScanner::start_report(std::string_view line) {
     return true;
   }
   if (is_ruby_exception(line)) {
-    // The interpreter's own line has no prefix.
-    const bool may_survive = strings::contains(previous_, "terminated with exception") ||
-                             line.find(' ') < line.find(":in ");
+    const bool may_survive =
+        strings::contains(previous_, "terminated with exception") || has_ruby_log_prefix(line);
     open(Runtime::script, may_survive ? Severity::thread : Severity::fatal, line, Expect::frames);
     return true;
   }
-  if (is_elixir_exception(line)) {
+  if (is_elixir_exception(line) || is_perl_or_php_bug(line)) {
     open(Runtime::script, Severity::logged, line, Expect::frames);
     return true;
   }

@@ -1,6 +1,6 @@
 // Finds the reports that runtimes print when a program fails: failed assertions, panics, uncaught
-// exceptions and sanitizer reports of C, C++, Go, Rust, Java, Python, Ruby, Node.js, Erlang and
-// Elixir.
+// exceptions and sanitizer reports of C, C++, Go, Rust, Java, .NET, Python, Ruby, Node.js, Erlang
+// and Elixir. Of Perl and PHP, it knows only the programming errors.
 //
 // The scanner only reads text. Whether a report was a crash depends on what happened to the process
 // afterwards, which exit_cause.hpp decides.
@@ -27,6 +27,7 @@ struct CrashReport {
     go,
     rust,
     jvm_or_node,
+    dotnet,
     python,
     script
   };
@@ -89,6 +90,9 @@ class CrashScanner {
   std::string_view without_group_margin(std::string_view line);
   // Tries to add the line to the last crash report, and returns whether it belongs there.
   bool continue_report(std::string_view line);
+  // Takes the line as the root cause of the last report if it names one, and returns whether it
+  // did.
+  bool take_root_cause(std::string_view line);
   // Adds a frame or the exception to the open Python traceback. Returns whether the line belongs to
   // it.
   bool continue_python(std::string_view line);
@@ -141,7 +145,14 @@ bool mentions_full_disk(std::string_view text);
 // Whether an error's message looks like a bug rather than an ordinary failure. This only decides
 // the order of lists, so it includes errors that are sometimes deliberate.
 bool suggests_programming_error(std::string_view message);
-// Whether an error's message could be about a dependency that is down, starting or cut off.
+// Whether the line is an error with which Perl or PHP reports a bug, such as a call on null.
+bool is_perl_or_php_bug(std::string_view line);
+// Removes the files and methods that Ruby and Rust name in a message, since "connection.rs" or
+// "reconnect" says nothing about the error.
+std::string without_locations(std::string_view message);
+// Whether an error's message says that a dependency is down, starting or cut off.
+bool names_lost_connection(std::string_view message);
+// Whether it could be about that. This matches many more words, and so also some other errors.
 bool suggests_outage(std::string_view message);
 // Whether the message is one of the TypeErrors with which JavaScript's fetch() reports a failed
 // connection.

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "harness/cut_line.hpp"
 
 namespace faultrig {
@@ -125,8 +126,11 @@ bool is_programming_error(const CrashReport& report) {
                                                              "IllegalMonitorState",
                                                              "changed size during iteration",
                                                              "release unlocked lock",
-                                                             "un-acquired lock"});
-  return report.runtime == sanitizer || names_bug(report.message) || misuses_runtime;
+                                                             "un-acquired lock",
+                                                             "wrong number of arguments"});
+  const bool is_dotnet_bug = report.runtime == dotnet && suggests_programming_error(report.message);
+  return report.runtime == sanitizer || names_bug(report.message) || misuses_runtime ||
+         is_dotnet_bug || is_perl_or_php_bug(report.message);
 }
 
 // Whether a process can print this report and carry on. Python and Ruby print a caught exception
@@ -148,28 +152,33 @@ bool is_underlying_cause(const CrashReport& earlier, const CrashReport& later) {
   return later.first_seen <= earlier.last_seen + consequence_window;
 }
 
-bool names_connection_error(std::string_view text) {
-  return contains_any(text, {"onnect", "ECONN", "imeout", "imed out", "TIMEDOUT", "navailable"});
+// The message with its root cause. Python and Ruby also chain a mistake in an error handler to the
+// error that it was handling, which then explains nothing.
+std::string message_with_cause(const CrashReport& report) {
+  const bool is_accident =
+      contains_any(report.message, {"ValueError", "ArgumentError", "OverflowError", "RangeError",
+                                    "FrozenError", "StopIteration", "UnicodeDecodeError"});
+  return is_accident ? report.message : report.message + " " + report.root_cause;
+}
+
+bool is_lost_connection(const CrashReport& report) {
+  return names_lost_connection(message_with_cause(report)) || is_network_error(report);
+}
+
+// A worker that may no longer be the only one has to stop, and often does so with an exception.
+bool is_lost_lease(const CrashReport& report) {
+  const std::string text = strings::lower_case(without_locations(message_with_cause(report)));
+  return contains_any(text, {"lease", "leader", " lock", ".lock", "locklost", "heartbeat"}) &&
+         contains_any(text, {"lost", "expired", "no longer"});
 }
 
 // What keeps a correct service from starting although its dependencies are healthy, such as a lock
 // or a connection that its previous process still holds.
 bool is_waiting_error(const CrashReport& report) {
   const auto names_one = [](std::string_view text) {
-    return names_connection_error(text) ||
-           contains_any(text, {" lock", "Lock", "LOCK", "lease", "Lease", "in use", "already"});
+    return contains_any(text, {" lock", "Lock", "LOCK", "lease", "Lease", "in use", "already"});
   };
-  return names_one(report.message) || names_one(report.root_cause) ||
-         is_failed_fetch(report.message);
-}
-
-bool is_lost_connection(const CrashReport& report) {
-  const auto names_one = [](std::string_view text) {
-    return names_connection_error(text) ||
-           contains_any(text, {"socket hang up", "unexpected EOF", "gone away"});
-  };
-  return names_one(report.message) || names_one(report.root_cause) || is_network_error(report) ||
-         is_failed_fetch(report.message);
+  return names_one(report.message) || names_one(report.root_cause) || is_lost_connection(report);
 }
 
 // A lock or a lease that a killed predecessor has left behind, and that may yet expire.
@@ -451,14 +460,17 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
     if (!report) return outcome(ExitCause::unexplained);
     const bool is_expected = (faults.is_starting && is_waiting_error(*report)) ||
                              (faults.is_restarting && is_lock_error(*report)) ||
-                             (faults.may_have_lost_dependency && is_lost_connection(*report));
-    if (is_expected || faults.is_connecting) {
+                             (faults.may_have_lost_dependency &&
+                              (is_lost_connection(*report) || is_lost_lease(*report)));
+    const bool may_be_outage = faults.may_have_lost_dependency &&
+                               suggests_outage(report->message + " " + report->root_cause);
+    if (is_expected || faults.is_connecting || may_be_outage) {
       Crash traceback = crash_of(*report);
       traceback.exit = status.text();
       tracebacks_->add(std::move(traceback));
       Outcome excused = outcome(ExitCause::unexplained);
       excused.may_be_bug =
-          !is_expected && !suggests_outage(report->message + " " + report->root_cause);
+          !is_expected && !(faults.is_connecting && suggests_outage(message_with_cause(*report)));
       return excused;
     }
   }

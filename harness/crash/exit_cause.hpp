@@ -80,7 +80,7 @@ class ProcessLog {
     ExitCause cause = ExitCause::unexplained;
     std::string exit;            // as ExitStatus::text, or the backend's own description
     std::optional<Crash> crash;  // present if the cause is a crash
-    bool may_be_bug = false;     // a starting service died of an exception that suggests no outage
+    bool may_be_bug = false;     // a service died of an exception that an outage may not explain
   };
   // Classifies the exit of the process at time `at`, and flushes the log. `how` is NodeStatus::how.
   Outcome explain_exit(std::string_view how, Time at, const FaultExposure& faults,

@@ -124,9 +124,9 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
     return node.name == first.node && !node.service.empty();
   });
   if (has_exited && is_service && !suggests_programming_error(first.message) &&
-      strings::contains(strings::lower_case(first.message), "conn")) {
+      suggests_outage(first.message)) {
     chapter.suggestions.emplace_back(
-        "If this service is meant to exit when it loses a connection, add the message to "
+        "If this service is meant to exit when a dependency fails, add the message to "
         "`crashes.allow_patterns`.");
   }
   chapter.false_alarms = {

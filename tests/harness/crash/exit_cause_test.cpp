@@ -75,6 +75,112 @@ const std::string broken_pipe =
     "self._sock.sendall(b)\n"
     "BrokenPipeError: [Errno 32] Broken pipe\n";
 
+std::string ruby_exception(const std::string& message) {
+  return "w.rb:5:in `poll': " + message + "\n\tfrom w.rb:4:in `loop'\n\tfrom w.rb:3:in `<main>'\n";
+}
+
+std::string dotnet_uncaught(const std::string& exception) {
+  return "Unhandled exception. " + exception + "\n" + repeated("   at Http.Send(Request r)\n", 20) +
+         "--- End of stack trace from previous location ---\n" + repeated("   at P.Main()\n", 40) +
+         "faultrig: fatal signal 6\nfaultrig: at libcoreclr.so+0x638e08\n";
+}
+
+// The crash of a worker that a fault may have cut off; "" if its exit is excused, and "unknown" if
+// it may or may not be a bug.
+std::string crash_of_worker(const std::string& output, const std::string& how = "exit 1") {
+  FaultExposure faults;
+  faults.may_have_lost_dependency = true;
+  const ProcessLog::Outcome outcome = ExitedProcess(output).exit(how, faults);
+  if (outcome.crash) return outcome.crash->message;
+  return outcome.may_be_bug ? "unknown" : "";
+}
+
+TEST(ExitCause, ruby_prints_the_causes_of_an_exception_after_it) {
+  const std::string bug = "undefined method `reset' for nil (NoMethodError)";
+  const std::string timeout = ruby_exception("Connection timed out (Errno::ETIMEDOUT)");
+  const std::string wrapper = ruby_exception("cannot poll (Queue::Error)");
+  EXPECT_EQ(crash_of_worker(ruby_exception(bug) + wrapper + timeout), "w.rb:5:in `poll': " + bug);
+  EXPECT_EQ(crash_of_worker(timeout + ruby_exception(bug) + timeout), "w.rb:5:in `poll': " + bug);
+  EXPECT_EQ(crash_of_worker(wrapper + timeout), "");
+  EXPECT_EQ(crash_of_worker(wrapper), "w.rb:5:in `poll': cannot poll (Queue::Error)");
+
+  ExitedProcess survivor(ruby_exception(bug));
+  survivor.print(timeout, seconds(3));
+  FaultExposure faults;
+  faults.may_have_lost_dependency = true;
+  EXPECT_FALSE(survivor.exit("exit 1", faults, seconds(3)).crash);
+}
+
+TEST(ExitCause, the_abort_of_dotnet_is_explained_by_its_exception) {
+  const std::string reset =
+      "\n ---> System.Net.Http.HttpIOException: The response ended prematurely.";
+  const std::string failure = "System.Net.Http.HttpRequestException: An error occurred.";
+  EXPECT_EQ(crash_of_worker(dotnet_uncaught(failure + reset), "signal 6"), "");
+  for (const std::string bug : {"Kv.GapException: 4", "System.KeyNotFoundException: Connection"}) {
+    EXPECT_EQ(crash_of_worker(dotnet_uncaught(bug), "signal 6"), "Unhandled exception. " + bug);
+  }
+}
+
+TEST(ExitCause, a_bug_that_ends_perl_or_php_is_a_crash) {
+  const std::string perl = "Can't call method \"audit\" on an undefined value at w.pl line 2.";
+  const std::string php =
+      "PHP Fatal error:  Uncaught Error: Call to a member function g() on null in w.php:1";
+  const std::string php_stack = "\nStack trace:\n" + repeated("#0 w.php(1): f()\n", 5) +
+                                "#1 [internal function]: g()\n#2 {main}\n  thrown in w.php\n";
+  EXPECT_EQ(crash_of_worker(perl + "\n", "exit 255"), perl);
+  EXPECT_EQ(crash_of_worker(perl + "\n" + repeated("\tmain::f() called at w.pl line 3\n", 5)),
+            perl);
+  EXPECT_EQ(crash_of_worker(php + php_stack, "exit 255"), php);
+  EXPECT_EQ(crash_of_worker("DBI connect failed at w.pl line 2.\n", "exit 255"), "");
+  EXPECT_EQ(
+      crash_of_worker("PHP Fatal error:  Uncaught Error: Class \"Redis\" not found" + php_stack),
+      "");
+  // A web server logs the error of one request, and continues.
+  EXPECT_EQ(crash_of_worker(php + php_stack + repeated("[200]: GET /\n", 5), "exit 1"), "");
+}
+
+TEST(ExitCause, a_worker_may_die_of_a_dependency_that_closes_its_connection_or_is_starting) {
+  for (const std::string& output :
+       {ruby_exception("end of file reached (EOFError)"), go_panic("Get \"http://api/\": EOF"),
+        go_panic("context deadline exceeded"), python_uncaught("OSError: No route to host"),
+        python_uncaught("http.client.IncompleteRead: IncompleteRead(0 bytes read)"),
+        python_uncaught("BusyLoadingError: Redis is loading the dataset in memory"),
+        java_uncaught("kv.SqlException: FATAL: the database system is starting up")}) {
+    EXPECT_EQ(crash_of_worker(output), "") << output;
+    EXPECT_TRUE(ExitedProcess(output).exit("exit 1").crash) << output;
+  }
+}
+
+TEST(ExitCause, a_worker_whose_exception_may_be_an_outage_or_a_bug_is_unknown) {
+  const std::string while_handling =
+      python_uncaught("ConnectionResetError: [Errno 104]") +
+      "\nDuring handling of the above exception, another exception occurred:\n\n";
+  EXPECT_EQ(crash_of_worker(while_handling + python_uncaught("RuntimeError: giving up")), "");
+  EXPECT_EQ(crash_of_worker(while_handling + python_uncaught("ValueError: negative")), "unknown");
+  EXPECT_EQ(crash_of_worker(python_uncaught("ValueError: negative")), "ValueError: negative");
+  EXPECT_EQ(crash_of_worker(ruby_exception("must not be negative (ArgumentError)") +
+                            ruby_exception("Connection refused (Errno::ECONNREFUSED)")),
+            "unknown");
+  EXPECT_EQ(crash_of_worker(python_uncaught("EOFError: Ran out of input")), "unknown");
+  EXPECT_EQ(crash_of_worker(go_panic("amqp: channel was closed by the broker")), "unknown");
+}
+
+TEST(ExitCause, the_location_of_an_error_does_not_excuse_it) {
+  const std::string ruby = "timeout.rb:3:in `block in reconnect': gap in the log (Corrupt)";
+  EXPECT_EQ(crash_of_worker(ruby + "\n"), ruby);
+  const std::string rust = "panicked at src/connection.rs:4:9: gap in the log";
+  EXPECT_EQ(crash_of_worker("thread 'main' panicked at src/connection.rs:4:9:\ngap in the log\n"),
+            rust);
+}
+
+TEST(ExitCause, a_worker_may_die_of_a_lost_lease) {
+  EXPECT_EQ(crash_of_worker(python_uncaught("LeadershipLost: exiting")), "");
+  EXPECT_EQ(crash_of_worker(go_panic("the lease has expired")), "");
+  EXPECT_EQ(crash_of_worker(go_panic("job 7 was lost")), "panic: job 7 was lost");
+  EXPECT_EQ(crash_of_worker(python_uncaught("KeyError: lease_lost")), "KeyError: lease_lost");
+  EXPECT_TRUE(ExitedProcess(go_panic("the lease has expired")).exit("exit 2").crash);
+}
+
 TEST(ExitCause, a_logged_exception_does_not_make_a_later_exit_a_crash) {
   const auto is_crash = [](const std::string& exception, const std::string& after) {
     return ExitedProcess("ERROR poll failed\n" + python_uncaught(exception) + after)
