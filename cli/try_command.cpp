@@ -47,7 +47,7 @@ struct TryStep {
 std::vector<TryStep> try_steps(const RunPlan& plan);
 
 // What is wrong with the outcome of a step and what to do, in sentences; empty if nothing is.
-std::string problem_with(const TryStep& step, const Event& outcome, bool is_http);
+std::string problem_with(const TryStep& step, const Event& outcome, const Options& client);
 
 namespace {
 
@@ -184,9 +184,9 @@ class Tryout final : public RunObserver {
         plan_duration_(experiment.plan.duration),
         is_script_(is_script_name(experiment.plan.workload)),
         is_exactly_once_(experiment.plan.workload == "exactly_once") {
-    const Options client =
+    client_ =
         live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
-    is_http_ = client.text("protocol", "") == "http" && !client.has("command");
+    is_http_ = uses_templates(client_);
     if (reads_rows(experiment.plan)) rows_.emplace();
     if (experiment.plan.workload == "counter") counts_.emplace();
     if (!is_http_ || is_script_) return;
@@ -376,7 +376,7 @@ class Tryout final : public RunObserver {
     if (may_repeat && ++write_errors_ < try_write_errors) return;
     print(event, wire.empty() ? decoded_[event.process] : wire);
     if (steps_.empty()) {
-      if (is_mistake) problem_ = problem_with({}, event, is_http_);
+      if (is_mistake) problem_ = problem_with({}, event, client_);
       is_done_ = is_mistake || printed_ == try_requests;
       return;
     }
@@ -388,7 +388,7 @@ class Tryout final : public RunObserver {
       is_done_ = ++step_ == steps_.size();
       return;
     }
-    std::string problem = problem_with(steps_[step_], event, is_http_);
+    std::string problem = problem_with(steps_[step_], event, client_);
     if (may_be_empty && has_value_ && step_ > 0 && event.f == "read") {
       problem =
           "An earlier read had the value, but this one lacks its field. Check the updates in "
@@ -416,7 +416,7 @@ class Tryout final : public RunObserver {
   void see_checked(const Event& event, const std::vector<TriedExchange>& wire, bool is_mistake) {
     const std::string_view word = event.error ? error_prefix(*event.error) : "";
     if (word == cut_off_word) return;
-    if (is_mistake) problem_ = problem_with({}, event, is_http_);
+    if (is_mistake) problem_ = problem_with({}, event, client_);
     is_done_ = is_mistake || (setup_->has_passed() && (!counts_ || event.f == "read"));
     if (is_done_ && !is_mistake && locks_) {
       is_done_ = locks_->has_seen_enough();
@@ -490,6 +490,7 @@ class Tryout final : public RunObserver {
   std::set<std::pair<std::string, std::string>> printed_outcomes_;
   int first_worker_ = 0;
   Time moved_{};  // to that worker
+  Options client_;
   bool is_http_ = false;
   std::vector<TriedExchange> wire_;  // of the request in flight
   std::map<ProcessId, std::vector<TriedExchange>> decoded_;
@@ -581,7 +582,8 @@ std::vector<TryStep> try_steps(const RunPlan& plan) {
   return steps;
 }
 
-std::string problem_with(const TryStep& step, const Event& outcome, bool is_http) {
+std::string problem_with(const TryStep& step, const Event& outcome, const Options& client) {
+  const bool is_http = uses_templates(client);
   const std::string error = outcome.error.value_or("");
   // If the body says that nothing changed, the next read shows whether that is so.
   const bool is_declined = outcome.type == EventType::fail || http_status_in(error) / 100 == 2 ||
@@ -599,7 +601,7 @@ std::string problem_with(const TryStep& step, const Event& outcome, bool is_http
   }
   if (outcome.type != EventType::ok) {
     return fmt::format("The `{}` request did not succeed. {}", outcome.f,
-                       advice_on_error(error, outcome.f, is_http));
+                       advice_on_error(error, outcome.f, client));
   }
   if (!step.expected || outcome.value == *step.expected) return "";
   if (outcome.f == "dequeue" && outcome.value == Value(17)) {

@@ -104,7 +104,9 @@ bool has_user_script(const RunPlan& plan) {
   return !plan.fault_script.empty() && !plan.nemesis_options.boolean("generated", false);
 }
 
-std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http) {
+namespace {
+
+std::string general_advice(const std::string& error, const std::string& operation, bool is_http) {
   const auto says = [&](std::string_view words) { return error.find(words) != std::string::npos; };
   if (says("expected a number")) return "Set `client.answer` to the field that holds the value.";
   if (says("initial balances")) {
@@ -138,6 +140,10 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   }
   if (says("expected field") && !says("malformed")) {
     return fmt::format("Set `client.{}_answer` to the field that holds the value.", operation);
+  }
+  if (says("expected field `") && says("*.") && operation == "read") {
+    return "Set `client.answer` to the field of the rows that holds the value. If they have none, "
+           "the system has not stored it: check the body and `content_type` of the update.";
   }
   if (says("expected field")) {
     return "Set `client.answer` to the field that holds the value, or remove it if the whole body "
@@ -183,6 +189,26 @@ std::string advice_on_error(const std::string& error, const std::string& operati
     return fmt::format("Check `client.{}` and the node's log.", operation);
   }
   return "Check `client.protocol`, the port and the node's log.";
+}
+
+}  // namespace
+
+bool uses_templates(const Options& client) {
+  return client.text("protocol", "") == "http" && !client.has("command");
+}
+
+std::string advice_on_error(const std::string& error, const std::string& operation,
+                            const Options& client) {
+  const bool is_http = uses_templates(client);
+  std::string advice = general_advice(error, operation, is_http);
+  const std::string text = is_http ? client.text(operation, "") : "";
+  const bool goes_to_service = text.find(':') < text.find(' ');  // as in "db: SELECT ..."
+  constexpr std::string_view general_key = "client.answer";
+  if (const std::size_t at = advice.find(general_key);
+      at != advice.npos && (client.has(operation + "_answer") || goes_to_service)) {
+    advice.replace(at, general_key.size(), fmt::format("client.{}_answer", operation));
+  }
+  return advice;
 }
 
 Duration max_setup_wait(const RunPlan& plan) {
@@ -471,15 +497,8 @@ void SetupCheck::reject_request(const Rejections& rejections) {
   if (error_) return;
   const Event& last = rejections.last;
   const std::string error = last.error.value_or("");
-  const bool is_http = client_.text("protocol", "") == "http" && !client_.has("command");
-  const std::string text = is_http ? client_.text(last.f, "") : "";
-  std::string advice = advice_on_error(error, last.f, is_http);
-  const bool goes_to_service = text.find(':') < text.find(' ');  // as in "db: SELECT ..."
-  constexpr std::string_view general_key = "client.answer";
-  if (const std::size_t at = advice.find(general_key);
-      at != advice.npos && (client_.has(last.f + "_answer") || goes_to_service)) {
-    advice.replace(at, general_key.size(), fmt::format("client.{}_answer", last.f));
-  }
+  const std::string text = uses_templates(client_) ? client_.text(last.f, "") : "";
+  std::string advice = advice_on_error(error, last.f, client_);
   if (folder_ != nullptr && http_status_in(error) / 100 == 5) {
     const std::string logged = last_logged_error(folder_->path(), last.node);
     if (!logged.empty()) advice += fmt::format(" The node logged: {}.", logged);

@@ -34,8 +34,12 @@ bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest);
 // False for the scripts of a search and of control runs, which stand in for random faults.
 bool has_user_script(const RunPlan& plan);
 
+// Returns whether these client options select the built-in client for request templates.
+bool uses_templates(const Options& client);
+
 // Returns advice on what to change in the manifest if every `operation` fails with this error.
-std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http);
+std::string advice_on_error(const std::string& error, const std::string& operation,
+                            const Options& client);
 
 // Returns the last line near the end of the node's log that names an error, or "".
 std::string last_logged_error(const std::filesystem::path& run_folder, const NodeName& node);
