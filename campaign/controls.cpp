@@ -20,6 +20,7 @@
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "harness/run/remaining_rows.hpp"
 #include "harness/run/setup_check.hpp"
 #include "reports/words.hpp"
 #include "runner/backend.hpp"
@@ -517,7 +518,8 @@ void ControlRuns::review_missing_work(Trial& trial) {
     was_interrupted = control.was_cancelled;
     return control;
   };
-  std::string cause = missing_work_.harmless_cause(*finding, trial, plain, make);
+  std::string cause =
+      missing_work_.harmless_cause(*finding, trial, plain, runner_.experiment().manifest, make);
   if (cause.empty() && was_interrupted) {
     cause = "faultrig was stopped before it had ruled out a long lease, a page size or a quota";
   }
@@ -532,6 +534,13 @@ void ControlRuns::review_missing_work(Trial& trial) {
       if (is_promise(other.check)) reasons.emplace(other.check, reason);
       return is_promise(other.check) || (other.check == explained.check && other.detail == "stale");
     });
+  }
+  // The row of a leased job also keeps an eventual invariant from holding.
+  const std::vector<BrokenInvariant>& broken = trial.run.record.broken_invariants;
+  if (missing_work_.has_long_lease() && std::ranges::all_of(broken, remaining_rows) &&
+      std::erase_if(result.findings,
+                    [](const Finding& other) { return other.check == checks::invariants; }) > 0) {
+    reasons.emplace(checks::invariants, "the rows that remain may be those of the leased jobs");
   }
   downgrade_checks(result.verdicts, {}, reasons);
   downgrade_checks(trial.run.judgement.verdicts, {}, reasons);

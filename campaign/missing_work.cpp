@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
@@ -13,6 +14,8 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
+#include "harness/faults/fault_catalog.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/update_recovery.hpp"
 #include "reports/words.hpp"
@@ -32,6 +35,7 @@ constexpr milliseconds load_after_restart = std::chrono::seconds(8),
 constexpr int max_lease_runs = 2;
 constexpr milliseconds min_fault_period = std::chrono::seconds(30),
                        recovery_period = std::chrono::seconds(8);
+constexpr milliseconds worker_downtime(300), ordinary_lease = std::chrono::seconds(75);
 // This is past the longest lease of common queues, and short of their retention periods.
 constexpr milliseconds clock_advance = std::chrono::hours(13);
 // A queue may look for expired leases only every 100 s.
@@ -161,40 +165,98 @@ ListLength length_after_restart(const Trial& trial, const Arrivals& original, co
   return again.max_length > original.max_length ? ListLength::longer : ListLength::other;
 }
 
-// Repeats the faults and then sets the clocks ahead. Returns whether all jobs that the faults left
-// behind then arrived, or nothing if there were none or the run was incomplete.
-std::optional<bool> arrives_with_clocks_ahead(const Trial& trial, Time first_loss,
-                                              const RunPlan& plain,
-                                              const MissingWorkControls::MakeRun& make) {
+// The faults that leave jobs behind, before the clocks are set ahead.
+struct Interruptions {
+  std::vector<Options> script;
+  milliseconds healed{};
+  milliseconds wait{};  // for the other jobs to finish
+  std::string_view purpose;
+};
+
+void restart_at(milliseconds at, const std::vector<NodeName>& workers,
+                std::vector<Options>& script) {
+  if (workers.empty()) return;
+  script.push_back(script_step_of("kill-all", at, worker_downtime));
+  script.back().set("targets", Value::List(workers.begin(), workers.end()));
+}
+
+Interruptions same_faults(const Trial& trial, Time first_loss, const RunPlan& plain) {
   constexpr milliseconds margin = std::chrono::seconds(5);
   const milliseconds last_start =
       std::max(min_fault_period, since_start(trial, first_loss) + margin);
-  std::vector<Options> script;
-  milliseconds healed{};
+  Interruptions faults{
+      {}, {}, recovery_period, "that sets the clocks ahead, so that leases expire"};
   for (const Options& step : plain.fault_script) {
     const milliseconds at(step.integer("at_ms", 0, 0, INT64_MAX));
     if (at > last_start) continue;
-    script.push_back(step);
-    healed = std::max(healed, at + milliseconds(step.integer("for_ms", 0, 0, INT64_MAX)));
+    faults.script.push_back(step);
+    faults.healed =
+        std::max(faults.healed, at + milliseconds(step.integer("for_ms", 0, 0, INT64_MAX)));
   }
-  Options jump = script_step_of("clock-jump", healed + recovery_period, advanced_period);
+  return faults;
+}
+
+// One kill rarely hits a short job. After the downtime, a backlog keeps the workers busy.
+Interruptions many_kills(const std::vector<NodeName>& workers) {
+  constexpr int kills = 16;
+  Interruptions faults{{}, {}, ordinary_lease, "that kills the workers before leases expire"};
+  for (int i = 0; i < kills; ++i) {
+    faults.healed += milliseconds(1'200 + 100 * i);  // one of these suits their time to start
+    restart_at(faults.healed, workers, faults.script);
+  }
+  faults.healed += worker_downtime;
+  return faults;
+}
+
+std::vector<NodeName> workers_to_restart(const TargetManifest& manifest) {
+  std::vector<NodeName> workers;
+  for (const Service& service : manifest.services) {
+    if (service.is_spared || !is_background_worker(manifest, service)) continue;
+    for (NodeName& replica : replica_names(service)) workers.push_back(std::move(replica));
+  }
+  return workers;
+}
+
+bool has_killed_any(const RunRecord& record, const std::vector<NodeName>& workers) {
+  return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+    return holds_down(fault) &&
+           std::ranges::find_first_of(fault.targets, workers) != fault.targets.end();
+  });
+}
+
+// Injects the faults and then sets the clocks ahead. Returns whether all jobs that the faults left
+// behind then arrived, or nothing if there were none or the run was incomplete.
+//
+// Some queues look for expired leases only when a worker starts, so the workers are restarted after
+// the jump. They are also restarted before it, so that a restart alone explains nothing.
+std::optional<bool> arrives_with_clocks_ahead(Interruptions before,
+                                              const std::vector<NodeName>& workers,
+                                              const RunPlan& plain,
+                                              const MissingWorkControls::MakeRun& make) {
+  constexpr milliseconds restart_delay = std::chrono::seconds(2);
+  const milliseconds restart = before.healed + restart_delay, jump_at = restart + before.wait;
+  std::vector<Options> script = std::move(before.script);
+  restart_at(restart, workers, script);
+  Options& jump = script.emplace_back(script_step_of("clock-jump", jump_at, advanced_period));
   jump.set("offset_ms", clock_advance.count());
   jump.set("targets", Value::list({"all"}));
-  script.push_back(std::move(jump));
-  RunPlan plan = measuring_plan(plain, healed + recovery_period + advanced_period);
+  restart_at(jump_at + restart_delay, workers, script);
+  RunPlan plan = measuring_plan(plain, jump_at + advanced_period);
   plan.fault_script = std::move(script);
   plan.workload_options.set("final_reads", false);
 
-  const Trial control = make(std::move(plan), "that sets the clocks ahead, so that leases expire");
-  const std::vector<FaultRecord>& faults = control.run.record.faults;
-  if (!is_complete(control) || faults.empty() || faults.back().kind != "clock-jump") return {};
-  const Time jumped = faults.back().started;
+  const Trial control = make(std::move(plan), before.purpose);
+  const auto faults = control.run.record.faults | std::views::reverse;
+  const auto last_jump = std::ranges::find(faults, "clock-jump", &FaultRecord::kind);
+  if (!is_complete(control) || last_jump == faults.end()) return {};
+  const Time jumped = last_jump->started;
   const Arrivals arrivals = arrivals_in(control);
   // A job was left behind if one that came well after it was done before the jump.
   Time newest_done{};
   for (const Arrivals::Request& request : arrivals.requests) {
     if (request.arrived && *request.arrived < jumped) newest_done = request.accepted;
   }
+  newest_done = std::min(newest_done, jumped - before.wait);  // the restart may interrupt one too
   std::optional<bool> have_all_arrived;
   for (const Arrivals::Request& request : arrivals.requests) {
     if (request.accepted + std::chrono::seconds(1) >= newest_done) break;
@@ -281,7 +343,9 @@ std::optional<Trial> MissingWorkControls::repeat_if_unpaged(const Trial& trial,
 }
 
 std::string MissingWorkControls::harmless_cause(const Finding& finding, const Trial& trial,
-                                                const RunPlan& plain, const MakeRun& make) {
+                                                const RunPlan& plain,
+                                                const TargetManifest& manifest,
+                                                const MakeRun& make) {
   if (finding.check == checks::recovery) return cause_of_refusals(trial, plain, make);
   const RunPlan& plan = trial.run.record.plan;
   const bool may_have_pages = !plan.workload_options.boolean("whole_reads", true);
@@ -313,13 +377,24 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   }
   if (arrivals.has_lost_elements || !may_be_leased(trial, arrivals)) return "";
   if (!has_long_lease_ && lease_runs_++ < max_lease_runs) {
+    const std::vector<NodeName> workers = workers_to_restart(manifest);
     const auto lost = std::ranges::find_if(arrivals.requests,
                                            [](const auto& request) { return !request.arrived; });
-    has_long_lease_ = arrives_with_clocks_ahead(trial, lost->accepted, plain, make);
+    has_long_lease_ =
+        arrives_with_clocks_ahead(same_faults(trial, lost->accepted, plain), workers, plain, make);
+    if (!has_long_lease_ && has_killed_any(trial.run.record, workers) &&
+        lease_runs_++ < max_lease_runs) {
+      has_long_lease_ = arrives_with_clocks_ahead(many_kills(workers), workers, plain, make);
+    }
   }
   if (!has_long_lease_.value_or(false)) return "";
   return "the queue seems to have a long lease, since jobs that a control run left behind arrived "
          "once its clocks were 13 hours ahead; shorten the lease, or set `workload.within_ms`";
+}
+
+bool MissingWorkControls::has_long_lease() {
+  const std::lock_guard lock(mutex_);
+  return has_long_lease_.value_or(false);
 }
 
 }  // namespace faultrig

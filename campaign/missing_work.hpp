@@ -5,7 +5,8 @@
 //   restart of the services, which revives a stuck worker, does not make it grow. The same
 //   holds if all requests share an idempotency key, so that only the first takes effect.
 // - A queue holds an interrupted job for a lease of minutes or hours. The jobs that the faults
-//   leave behind then arrive once all clocks are set ahead.
+//   leave behind then arrive once all clocks are set ahead. If the run's own faults leave none
+//   behind this time, a second run kills the workers many times.
 //
 // Updates that a system refuses after healing have a harmless cause too: it may be full, or its
 // credentials may have expired. It then stops accepting them without the faults as well.
@@ -43,7 +44,9 @@ class MissingWorkControls {
   // empty string if there is none. `plain` repeats the run at normal speed, with its faults as a
   // script.
   std::string harmless_cause(const Finding& finding, const Trial& trial, const RunPlan& plain,
-                             const MakeRun& make);
+                             const TargetManifest& manifest, const MakeRun& make);
+  // Returns whether a control run has shown that the queue holds interrupted jobs for long.
+  bool has_long_lease();
 
   // For a run whose list stopped at a usual page size: if a control run shows a longer list,
   // repeats the run without allowing for pages, and returns that. It does so once for each length.

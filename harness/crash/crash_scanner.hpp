@@ -1,6 +1,6 @@
 // Finds the reports that runtimes print when a program fails: failed assertions, panics, uncaught
 // exceptions and sanitizer reports of C, C++, Go, Rust, Java, .NET, Python, Ruby, Node.js, Erlang
-// and Elixir. Of Perl and PHP, it knows only the programming errors.
+// and Elixir. In Perl and PHP, it finds only programming errors.
 //
 // The scanner only reads text. Whether a report was a crash depends on what happened to the process
 // afterwards, which exit_cause.hpp decides.
