@@ -97,6 +97,9 @@ class RawSqlConversation final : public ProtocolSession {
       sent->push_back({.sent = transcriber.now(), .request = transcribed(bound.text)});
       const SqlRows result = co_await session_->run_and_commit(bound.text);
       answer = answer_with(body, result);
+      // An open transaction would show every later check of an invariant the same snapshot.
+      if (bound.has_several_statements && body.field_or_nil(must_be_query) == Value(true))
+        hang_up();
     } catch (const std::invalid_argument& error) {
       answer = error_response_body(ErrorCode::malformed_request, error.what());
     } catch (const SqlRefusal& error) {

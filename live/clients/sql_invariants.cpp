@@ -26,6 +26,8 @@ namespace {
 constexpr std::chrono::milliseconds invariant_interval{500}, invariant_timeout{5'000};
 // An application may create its tables at the first request.
 constexpr int max_rejections = 4;
+// Nobody waits for a worker to start, so its tables may come later still.
+constexpr int max_rejections_with_worker = 20;
 // An eventual invariant may wait for a lease of a minute to expire, and for a backlog to drain.
 constexpr Duration max_idle_time = std::chrono::seconds(75);
 constexpr Duration max_drain_time = std::chrono::minutes(10);
@@ -33,6 +35,17 @@ constexpr Duration max_drain_time = std::chrono::minutes(10);
 Duration time_to_settle(const RunPlan& plan) {
   return std::max(plan.settle, plan.workload_options.milliseconds("within_ms", {}, {},
                                                                   std::chrono::minutes(10)));
+}
+
+bool has_background_worker(const TargetManifest& manifest) {
+  return std::ranges::any_of(manifest.services, [&](const Service& service) {
+    return is_background_worker(manifest, service);
+  });
+}
+
+bool names_missing_table(const std::string& error) {
+  return (strings::contains(error, "relation ") && strings::contains(error, "does not exist")) ||
+         (strings::contains(error, "Table ") && strings::contains(error, "doesn't exist"));
 }
 
 bool states_deadline(const RunPlan& plan) {
@@ -98,7 +111,8 @@ class SqlInvariantWatch final : public RunObserver {
   SqlInvariantWatch(const TargetManifest& manifest, const RunPlan& plan, ClientNetwork& network)
       : settle_(time_to_settle(plan)),
         has_deadline_(states_deadline(plan)),
-        has_faults_(!plan.faults.empty() || !plan.fault_script.empty()) {
+        has_faults_(!plan.faults.empty() || !plan.fault_script.empty()),
+        has_worker_(has_background_worker(manifest)) {
     const auto run = std::make_shared<ClientRun>();
     for (const SqlInvariant& invariant : manifest.invariants) {
       if (changes_rows(invariant.sql)) {
@@ -125,7 +139,7 @@ class SqlInvariantWatch final : public RunObserver {
     if (before == RunPhase::main && phase_ == RunPhase::healing && !has_faults_) check_now();
   }
   Stop on_tick() override {
-    if (phase_ == RunPhase::main) send_due_queries();
+    if (phase_ != RunPhase::starting && phase_ != RunPhase::stopping) send_due_queries();
     loop_.poll();
     return {};
   }
@@ -175,7 +189,18 @@ class SqlInvariantWatch final : public RunObserver {
     bool is_decided() const { return has_held_at_end || (violation && !invariant.is_eventual); }
   };
 
-  // An eventual invariant runs during the main phase only until its SQL has proved valid.
+  // When a query was sent, which is what its result describes.
+  enum class Moment : std::uint8_t { before_load, during_run, at_end };
+
+  // Work that is still draining may yet break an invariant that must always hold.
+  Moment moment_of(const Query& query) const {
+    if (is_before_load_) return Moment::before_load;
+    const bool is_final =
+        query.invariant.is_eventual ? final_since_ != std::nullopt : drained_since_ != std::nullopt;
+    return is_final ? Moment::at_end : Moment::during_run;
+  }
+
+  // Before the end, an eventual invariant runs only until its SQL has proved valid.
   void send_due_queries() {
     for (Query& query : queries_) {
       const bool is_early = query.invariant.is_eventual && query.has_worked && !final_since_;
@@ -186,21 +211,22 @@ class SqlInvariantWatch final : public RunObserver {
       query.client->call(
           0, query.node,
           Value::map({{"type", "query"}, {"sql", query.invariant.sql}, {must_be_query, true}}),
-          [this, &query, is_final = final_since_.has_value()](const RpcResult& result) {
+          [this, &query, moment = moment_of(query)](const RpcResult& result) {
             query.is_in_flight = false;
             query.due = driver_->now() + invariant_interval;
-            take_result(query, result, is_final);
+            take_result(query, result, moment);
           });
     }
   }
 
-  void take_result(Query& query, const RpcResult& result, bool is_final) {
+  void take_result(Query& query, const RpcResult& result, Moment moment) {
+    const bool is_final = moment == Moment::at_end, is_initial = moment == Moment::before_load;
     const Value* const answer = std::get_if<Value>(&result);
     const Value* const rows = answer == nullptr ? nullptr : answer->find("rows");
     if (rows == nullptr) return take_error(query, result);
     const bool is_one_row = !query.has_worked && rows->as_list().size() == 1;
     if (is_one_row && (is_aggregate(query.invariant.sql) ||
-                       (is_before_load_ && is_verdict_row(rows->as_list().front())))) {
+                       (is_initial && is_verdict_row(rows->as_list().front())))) {
       throw query.invariant.place.error(
           fmt::format("invariant `{}` always returns a row", query.invariant.name),
           "an invariant must return no rows; select the offending rows, or add a HAVING clause");
@@ -228,18 +254,17 @@ class SqlInvariantWatch final : public RunObserver {
     }
     query.violation = BrokenInvariant{
         query.invariant.name,
-        fmt::format("the query `{}` {} {}{}", query.invariant.name,
-                    query.invariant.is_eventual ? "still returned" : "returned",
-                    offending_rows(rows->as_list()),
-                    is_before_load_
-                        ? " before the first request, so check the initial data and the query"
-                        : ""),
+        fmt::format(
+            "the query `{}` {} {}{}", query.invariant.name,
+            query.invariant.is_eventual ? "still returned" : "returned",
+            offending_rows(rows->as_list()),
+            is_initial ? " before the first request, so check the initial data and the query" : ""),
         {},
         driver_->now(),
         query.node};
   }
 
-  static void take_error(Query& query, const RpcResult& result) {
+  void take_error(Query& query, const RpcResult& result) const {
     if (query.invariant.is_eventual) query.violation.reset();  // it may hold by now
     if (const auto* failure = std::get_if<RpcFailure>(&result)) query.error = failure->detail;
     const Value* const answer = std::get_if<Value>(&result);
@@ -251,12 +276,19 @@ class SqlInvariantWatch final : public RunObserver {
     if (is_rejected && query.has_worked && query.late_rejections++ == 0) {
       query.late_rejection = query.error;
     }
-    if (!is_rejected || query.has_worked || ++query.rejections < max_rejections) return;
-    throw query.invariant.place.error(fmt::format("{} rejects invariant `{}`: {}", query.node,
-                                                  query.invariant.name, query.error));
+    const bool may_come = has_worker_ && names_missing_table(query.error);
+    if (!is_rejected || query.has_worked ||
+        ++query.rejections < (may_come ? max_rejections_with_worker : max_rejections)) {
+      return;
+    }
+    throw query.invariant.place.error(
+        fmt::format("{} rejects invariant `{}`: {}", query.node, query.invariant.name, query.error),
+        may_come ? "if a worker creates that table, give the worker a `ready.log`" : "");
   }
 
   bool is_overdue(const Query& query) const {
+    if (!query.invariant.is_eventual)
+      return drained_since_ && last_check_ >= *drained_since_ + settle_;
     if (has_deadline_ || !query.last_progress) return last_check_ >= *final_since_ + settle_;
     return last_check_ >= *query.last_progress + max_idle_time;
   }
@@ -285,11 +317,21 @@ class SqlInvariantWatch final : public RunObserver {
   bool check_after_healing() {
     last_check_ = driver_->now();
     if (!final_since_) final_since_ = last_check_;
+    const auto is_done = [&](const Query& query) {
+      return query.is_decided() || is_overdue(query);
+    };
+    const auto may_drain = [&](const Query& query) {
+      return query.invariant.is_eventual && !is_done(query);
+    };
+    // Rows that drain for too long make the run unknown, but the other invariants still count.
+    const bool has_waited_enough = last_check_ >= *final_since_ + std::max(settle_, max_drain_time);
+    if (!drained_since_ && (has_waited_enough || std::ranges::none_of(queries_, may_drain))) {
+      drained_since_ = last_check_;
+    }
     send_due_queries();
     loop_.run_one_for(std::chrono::milliseconds(20));
     loop_.poll();
-    return std::ranges::all_of(
-        queries_, [&](const Query& query) { return query.is_decided() || is_overdue(query); });
+    return std::ranges::all_of(queries_, is_done);
   }
 
   boost::asio::io_context loop_{1};
@@ -300,11 +342,13 @@ class SqlInvariantWatch final : public RunObserver {
   Duration settle_;
   bool has_deadline_;  // the user has said how long an eventual invariant may take
   bool has_faults_;
+  bool has_worker_;
   Driver* driver_ = nullptr;
   RunPhase phase_ = RunPhase::starting;
   bool is_before_load_ = false;
-  std::optional<Time> final_since_;
-  Time last_check_{};  // after healing
+  std::optional<Time> final_since_;    // the end of the final reads
+  std::optional<Time> drained_since_;  // the end of the wait for eventual invariants
+  Time last_check_{};                  // after healing
 };
 
 }  // namespace

@@ -1,8 +1,8 @@
 // Checks the [invariants] of a manifest: queries that must return no rows.
 //
-// Each runs twice a second from a client host, and once more after the final reads. An invariant
-// that holds only eventually is polled at the end, until it returns no rows or they stop draining.
-// The queries are not part of the history, so they work with every workload.
+// An invariant that holds only eventually is polled after the final reads, until it returns no rows
+// or they stop draining. The others run twice a second from a client host, and once more after
+// that. The queries are not part of the history, so they work with every workload.
 #pragma once
 
 #include <memory>

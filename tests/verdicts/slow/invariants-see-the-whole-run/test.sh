@@ -1,0 +1,31 @@
+# shellcheck shell=bash
+# An invariant sees the data from before the first request until all work has drained.
+check() {  # check EXIT_CODE DURATION TOML
+  { cat base.toml && echo "$3"; } >target.toml
+  expect_exit "$1" faultrig run ./target.toml --clients 3 --rate 40 --duration "$2" --faults none --seed 1
+}
+drains='drains = { sql = "SELECT 7 WHERE uptime() < 15", eventually = true }'
+check 1 1s "[invariants]
+$drains
+once = 'SELECT 7 WHERE uptime() >= 15'"
+expect_output 'once. is broken'
+check 0 1s "[invariants]
+$drains
+once = 'SELECT k FROM kv WHERE k < 0'"
+
+check 1 2s "[invariants]
+empty = 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT k + 7 FROM kv'"
+check 2 2s "[invariants]
+slow = 'SELECT 7 FROM pg_sleep(1)'"
+expect_output 'initial data'
+
+worker="[services.worker]
+command = ['sleep', 'infinity']
+depends_on = ['db']"
+check 0 7s "$worker
+[invariants]
+no_mail = 'SELECT n FROM mails'"
+check 254 15s "$worker
+[invariants]
+typo = 'SELECT n FROM males'"
+expect_output 'ready.log'
