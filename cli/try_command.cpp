@@ -24,6 +24,7 @@
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/plan/plan.hpp"
+#include "harness/run/remaining_rows.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/setup_check.hpp"
 #include "live/clients/client_run.hpp"
@@ -108,12 +109,11 @@ bool has_empty_result(const Event& read) {
 // Returns the error of an SQL invariant whose last query failed, or "". A try has no checks after
 // healing, so the others are listed too, but without an error.
 std::string failed_query(const RunRecord& record) {
-  constexpr std::string_view with_error = "` could not be checked after healing: ";
   if (!record.rules) return "";
   for (std::string reason : record.rules->not_judged) {
-    const std::size_t at = reason.find(with_error);
+    const std::size_t at = reason.find(final_query_failure);
     if (at != std::string::npos && !reason.ends_with("draining"))
-      return reason.replace(at, with_error.size(), "` failed: ");
+      return reason.replace(at, final_query_failure.size(), "` failed: ");
   }
   return "";
 }

@@ -6,6 +6,8 @@
 #include <algorithm>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/possible_anomaly.hpp"
+#include "harness/run/remaining_rows.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -36,6 +38,11 @@ Verdict judge_invariants(const RunRecord& record) {
       verdict.validity = Validity::unknown;  // nobody passes by staying silent
       verdict.reasons = record.rules->not_judged;
       verdict.why = {UnknownCause::untried_rule};
+      // Wrong data can make a query fail, as when a subquery returns two rows.
+      if (!was_cut_short(record) && record.saw_enough.empty() &&
+          std::ranges::any_of(verdict.reasons, is_failed_final_query)) {
+        verdict.why = {UnknownCause::undecided, possible_anomaly};
+      }
     }
   }
   if (const auto& status = record.status) {

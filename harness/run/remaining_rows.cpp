@@ -15,4 +15,8 @@ std::size_t remaining_rows(const BrokenInvariant& broken) {
   return rows;
 }
 
+bool is_failed_final_query(std::string_view reason) {
+  return reason.find(final_query_failure) != reason.npos;
+}
+
 }  // namespace faultrig

@@ -1,7 +1,8 @@
-// Reads what a run's record says about an eventual SQL invariant that never came to hold.
+// Reads what a run's record says about an SQL invariant that did not hold at the end.
 #pragma once
 
 #include <cstddef>
+#include <string_view>
 
 #include "harness/run/run_record.hpp"
 
@@ -9,5 +10,10 @@ namespace faultrig {
 
 // Returns how many rows the query still returned at the end, or 0 for another kind of invariant.
 std::size_t remaining_rows(const BrokenInvariant& broken);
+
+// In RulesRecord::not_judged, this stands between an invariant's name and why it has no result.
+inline constexpr std::string_view final_query_failure = "` could not be checked after healing: ";
+// Returns whether this entry is about a query that failed, or whose rows were still draining.
+bool is_failed_final_query(std::string_view reason);
 
 }  // namespace faultrig

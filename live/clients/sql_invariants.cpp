@@ -7,9 +7,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <deque>
-#include <limits>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "checkers/strings.hpp"
@@ -17,6 +15,7 @@
 #include "harness/node/message.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "live/clients/drain_progress.hpp"
 #include "live/clients/raw_requests.hpp"
 #include "live/clients/service_requests.hpp"
 
@@ -29,7 +28,7 @@ constexpr int max_rejections = 4;
 // Nobody waits for a worker to start, so its tables may come later still.
 constexpr int max_rejections_with_worker = 20;
 // An eventual invariant may wait for a lease of a minute to expire, and for a backlog to drain.
-constexpr Duration max_idle_time = std::chrono::seconds(75);
+constexpr Duration default_idle_time = std::chrono::seconds(75);
 constexpr Duration max_drain_time = std::chrono::minutes(10);
 
 Duration time_to_settle(const RunPlan& plan) {
@@ -48,8 +47,15 @@ bool names_missing_table(const std::string& error) {
          (strings::contains(error, "Table ") && strings::contains(error, "doesn't exist"));
 }
 
+// In these workloads, `within_ms` is a time without a change, and it has a default.
+bool states_idle_time(const RunPlan& plan) {
+  constexpr std::string_view workloads[] = {"set", "counter", "bank", "queue"};
+  return plan.workload_options.has("within_ms") && strings::is_among(plan.workload, workloads);
+}
+
 bool states_deadline(const RunPlan& plan) {
-  return plan.workload_options.has("within_ms") || plan.settle != RunPlan().settle;
+  return (plan.workload_options.has("within_ms") && !states_idle_time(plan)) ||
+         plan.settle != RunPlan().settle;
 }
 
 // Such as SELECT count(*) FROM orders, which returns a row whatever the table holds.
@@ -95,21 +101,11 @@ std::string offending_rows(const Value::List& rows) {
                      fmt::join(shown, ", "));
 }
 
-// The numbers in these rows. They keep changing while a total catches up.
-std::multiset<Value> numbers_in_rows(const Value::List& rows) {
-  std::multiset<Value> numbers;
-  for (const Value& row : rows) {
-    for (const Value& field : row.as_list()) {
-      if (field.is_number()) numbers.insert(field);
-    }
-  }
-  return numbers;
-}
-
 class SqlInvariantWatch final : public RunObserver {
  public:
   SqlInvariantWatch(const TargetManifest& manifest, const RunPlan& plan, ClientNetwork& network)
       : settle_(time_to_settle(plan)),
+        max_idle_time_(states_idle_time(plan) ? settle_ : default_idle_time),
         has_deadline_(states_deadline(plan)),
         has_faults_(!plan.faults.empty() || !plan.fault_script.empty()),
         has_worker_(has_background_worker(manifest)) {
@@ -178,10 +174,7 @@ class SqlInvariantWatch final : public RunObserver {
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
     std::string late_rejection = {};
-    // The fewest rows that an eventual one has returned after healing, their numbers, and when
-    // either last changed.
-    std::size_t min_rows = std::numeric_limits<std::size_t>::max();
-    std::multiset<Value> numbers = {};
+    DrainProgress drain = {};  // of an eventual one, after healing
     std::optional<Time> last_progress = {};
     std::string error = {};
     std::optional<BrokenInvariant> violation = {};
@@ -244,13 +237,8 @@ class SqlInvariantWatch final : public RunObserver {
     query.violation.reset();
     query.has_held_at_end = is_final && rows->as_list().empty();
     if (rows->as_list().empty()) return;
-    if (query.invariant.is_eventual && rows->as_list().size() <= query.min_rows) {
-      std::multiset<Value> numbers = numbers_in_rows(rows->as_list());
-      if (rows->as_list().size() < query.min_rows || numbers != query.numbers) {
-        query.last_progress = driver_->now();
-      }
-      query.min_rows = rows->as_list().size();
-      query.numbers = std::move(numbers);
+    if (query.invariant.is_eventual && query.drain.has_advanced(rows->as_list())) {
+      query.last_progress = driver_->now();
     }
     query.violation = BrokenInvariant{
         query.invariant.name,
@@ -290,7 +278,7 @@ class SqlInvariantWatch final : public RunObserver {
     if (!query.invariant.is_eventual)
       return drained_since_ && last_check_ >= *drained_since_ + settle_;
     if (has_deadline_ || !query.last_progress) return last_check_ >= *final_since_ + settle_;
-    return last_check_ >= *query.last_progress + max_idle_time;
+    return last_check_ >= *query.last_progress + max_idle_time_;
   }
 
   void await_results() {
@@ -340,6 +328,7 @@ class SqlInvariantWatch final : public RunObserver {
   std::deque<Query> queries_;
   std::uint64_t results_ = 0;
   Duration settle_;
+  Duration max_idle_time_;
   bool has_deadline_;  // the user has said how long an eventual invariant may take
   bool has_faults_;
   bool has_worker_;

@@ -73,7 +73,7 @@ constexpr std::array<Meaning, 44> meanings = {{
     {"convergence", "Once the faults are healed, the nodes converge within the time limit."},
     {"progress", "A healthy majority serves its clients within the time limit."},
     {"invariants",
-     "The system's invariants hold across all nodes after every step, whatever fails."},
+     "The system's invariants hold whatever fails; eventual ones hold again after healing."},
     {"activity", "A verdict needs successful operations, including some while faults are active."},
 }};
 

@@ -154,7 +154,8 @@ void explain_broken_rule(const Report& report, Chapter& chapter) {
   chapter.why_invalid.emplace_back(
       "This was observed in the nodes themselves, so it does not depend on any client's responses, "
       "clock or error codes.");
-  chapter.false_alarms = {{"The rule", "only if this system does not guarantee it."}};
+  chapter.false_alarms = {
+      {"The rule", "only if it is written wrongly, or this system does not guarantee it."}};
   constexpr std::string_view role_checks[] = {"election-safety", "monotonic-term",
                                               "single-vote",     "durable-term",
                                               "durable-vote",    "state-machine-safety"};

@@ -29,3 +29,9 @@ check 254 15s "$worker
 [invariants]
 typo = 'SELECT n FROM males'"
 expect_output 'ready.log'
+
+# Wrong data may be why a query fails, so a search must not pass over that.
+{ cat base.toml && echo "[invariants]
+one_row = 'SELECT 7 WHERE (SELECT k FROM kv) < 0'"; } >target.toml
+expect_exit 2 faultrig run ./target.toml --search --budget 20s --settle 2s --faults pause
+expect_output 'unresolved'

@@ -1,0 +1,30 @@
+// Tells a backlog that is draining from one that is stuck, by the successive results of a query.
+//
+// Counting rows is not enough. A backlog grows if jobs create other jobs, and a LIMIT hides its
+// size. Nor is any change enough, since periodic jobs come and go beside a stuck one.
+//
+// Cost: O(n log n) for a result of n rows.
+#pragma once
+
+#include <cstddef>
+#include <limits>
+#include <set>
+
+#include "checkers/history/value.hpp"
+
+namespace faultrig::live {
+
+class DrainProgress {
+ public:
+  // Takes the next result, in which each row is a list of fields. Returns whether it is the first,
+  // has fewer rows than any before, has as few but with other numbers, or lacks an awaited row.
+  bool has_advanced(const Value::List& rows);
+
+ private:
+  std::size_t min_rows_ = std::numeric_limits<std::size_t>::max();
+  std::multiset<Value> numbers_;  // of the last result that had `min_rows_`
+  // The first fields of the oldest rows. Newer rows are awaited only once all of these have left.
+  std::set<Value> awaited_;
+};
+
+}  // namespace faultrig::live

@@ -1,0 +1,44 @@
+#include "live/clients/drain_progress.hpp"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+namespace faultrig::live {
+namespace {
+
+// Each result is a text with one letter for each row. Returns "+" for each one that is progress.
+std::string progress_of(const std::vector<std::string>& results) {
+  DrainProgress drain;
+  std::string marks;
+  for (const std::string& result : results) {
+    Value::List rows;
+    for (const char id : result) rows.push_back(Value::list({std::string(1, id)}));
+    marks += drain.has_advanced(rows) ? '+' : '-';
+  }
+  return marks;
+}
+
+TEST(DrainProgress, a_backlog_may_grow_or_keep_its_size_while_old_rows_leave) {
+  EXPECT_EQ(progress_of({"ab", "bcde", "cdefgh", "defgh"}), "++++");
+  EXPECT_EQ(progress_of({"ab", "bc", "cd", "de", "de"}), "++++-");
+}
+
+TEST(DrainProgress, new_rows_do_not_hide_a_stuck_one) {
+  EXPECT_EQ(progress_of({"a", "ab", "abc", "abcd"}), "+---");
+  EXPECT_EQ(progress_of({"ab", "ac", "a", "ad", "a", "ae", "af"}), "+++----");
+}
+
+TEST(DrainProgress, a_total_may_catch_up_but_a_timestamp_is_no_progress) {
+  DrainProgress drain;
+  const auto row = [](int total, const char* time) {
+    return Value::List{Value::list({"total", total, time})};
+  };
+  EXPECT_TRUE(drain.has_advanced(row(1, "10:00")));
+  EXPECT_TRUE(drain.has_advanced(row(2, "10:01")));
+  EXPECT_FALSE(drain.has_advanced(row(2, "10:02")));
+}
+
+}  // namespace
+}  // namespace faultrig::live
