@@ -14,7 +14,6 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
-#include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/update_recovery.hpp"
@@ -196,32 +195,42 @@ Interruptions same_faults(const Trial& trial, Time first_loss, const RunPlan& pl
   return faults;
 }
 
-// One kill rarely hits a short job. After the downtime, a backlog keeps the workers busy.
-Interruptions many_kills(const std::vector<NodeName>& workers) {
-  constexpr int kills = 16;
-  Interruptions faults{{}, {}, ordinary_lease, "that kills the workers before leases expire"};
-  for (int i = 0; i < kills; ++i) {
-    faults.healed += milliseconds(1'200 + 100 * i);  // one of these suits their time to start
-    restart_at(faults.healed, workers, faults.script);
-  }
-  faults.healed += worker_downtime;
-  return faults;
-}
+// The replicas of the services that only work in the background, and the links to their
+// dependencies.
+struct BackgroundWorkers {
+  std::vector<NodeName> nodes;
+  Value::List links;
+};
 
-std::vector<NodeName> workers_to_restart(const TargetManifest& manifest) {
-  std::vector<NodeName> workers;
+BackgroundWorkers workers_to_restart(const TargetManifest& manifest) {
+  BackgroundWorkers workers;
   for (const Service& service : manifest.services) {
     if (service.is_spared || !is_background_worker(manifest, service)) continue;
-    for (NodeName& replica : replica_names(service)) workers.push_back(std::move(replica));
+    for (NodeName& replica : replica_names(service)) workers.nodes.push_back(std::move(replica));
+    for (const std::string& needed : service.depends_on) {
+      workers.links.emplace_back(fmt::format("{} -> {}", service.name, needed));
+    }
   }
   return workers;
 }
 
-bool has_killed_any(const RunRecord& record, const std::vector<NodeName>& workers) {
-  return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
-    return holds_down(fault) &&
-           std::ranges::find_first_of(fault.targets, workers) != fault.targets.end();
-  });
+// A kill rarely hits a job of a millisecond, so a slow link first makes every job take longer.
+Interruptions kills_while_busy(const BackgroundWorkers& workers) {
+  constexpr int kills = 8, delay_ms = 100;
+  constexpr milliseconds slow_period = std::chrono::seconds(1);
+  Interruptions faults{{}, {}, ordinary_lease, "that kills the workers while they are busy"};
+  for (int i = 0; i < kills; ++i) {
+    faults.healed += milliseconds(2'500 + 500 * i);  // some workers are slow to start
+    if (!workers.links.empty()) {
+      Options& slow = faults.script.emplace_back(
+          script_step_of("link-slow", faults.healed - slow_period, slow_period + worker_downtime));
+      slow.set("links", workers.links);
+      slow.set("delay_ms", delay_ms);
+    }
+    restart_at(faults.healed, workers.nodes, faults.script);
+  }
+  faults.healed += worker_downtime;
+  return faults;
 }
 
 // Injects the faults and then sets the clocks ahead. Returns whether all jobs that the faults left
@@ -377,14 +386,14 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   }
   if (arrivals.has_lost_elements || !may_be_leased(trial, arrivals)) return "";
   if (!has_long_lease_ && lease_runs_++ < max_lease_runs) {
-    const std::vector<NodeName> workers = workers_to_restart(manifest);
+    const BackgroundWorkers workers = workers_to_restart(manifest);
     const auto lost = std::ranges::find_if(arrivals.requests,
                                            [](const auto& request) { return !request.arrived; });
-    has_long_lease_ =
-        arrives_with_clocks_ahead(same_faults(trial, lost->accepted, plain), workers, plain, make);
-    if (!has_long_lease_ && has_killed_any(trial.run.record, workers) &&
-        lease_runs_++ < max_lease_runs) {
-      has_long_lease_ = arrives_with_clocks_ahead(many_kills(workers), workers, plain, make);
+    has_long_lease_ = arrives_with_clocks_ahead(same_faults(trial, lost->accepted, plain),
+                                                workers.nodes, plain, make);
+    if (!has_long_lease_ && !workers.nodes.empty() && lease_runs_++ < max_lease_runs) {
+      has_long_lease_ =
+          arrives_with_clocks_ahead(kills_while_busy(workers), workers.nodes, plain, make);
     }
   }
   if (!has_long_lease_.value_or(false)) return "";

@@ -6,7 +6,7 @@
 //   holds if all requests share an idempotency key, so that only the first takes effect.
 // - A queue holds an interrupted job for a lease of minutes or hours. The jobs that the faults
 //   leave behind then arrive once all clocks are set ahead. If the run's own faults leave none
-//   behind this time, a second run kills the workers many times.
+//   behind this time, a second run kills the workers while they are busy.
 //
 // Updates that a system refuses after healing have a harmless cause too: it may be full, or its
 // credentials may have expired. It then stops accepting them without the faults as well.

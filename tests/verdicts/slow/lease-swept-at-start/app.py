@@ -33,9 +33,10 @@ def work(marker):
         if job == 10 and not os.path.exists(marker):
             open(marker, "w").close()
             threading.Event().wait()
-        time.sleep(0.06 if job else 0.01)
         if job:
             call("broker", "POST", "/finish", job)
+        else:
+            time.sleep(0.02)
 
 
 if sys.argv[1] == "worker":
