@@ -133,7 +133,8 @@ void StruckLinks::prove(FaultRecord& record, Time now) {
     // a link, which is all that a follower needs to reach its leader.
     const bool is_partial =
         record.kind == "partition-bridge" || record.kind == "partition-majorities-ring";
-    fallback_kind_ = is_partial ? "partition-one" : client_partition_kind;
+    const bool may_have_traffic = is_partial && fallback_kind_ != client_partition_kind;
+    fallback_kind_ = may_have_traffic ? "partition-one" : client_partition_kind;
     if (total > 0 || record.kind == client_partition_kind) fallback_kind_ = {};
   }
   if (total == 0) {

@@ -48,6 +48,17 @@ TEST(Injector, a_bridge_that_drops_nothing_is_followed_by_an_isolated_node) {
   EXPECT_EQ(scene.record(2).kind, "partition-clients");
 }
 
+TEST(Injector, a_ring_does_not_delay_the_cut_of_clients_after_an_isolation_dropped_nothing) {
+  Scene scene;
+  for (const char* kind : {"partition-one", "partition-majorities-ring", "partition-halves"}) {
+    FaultOrder order{"a", kind, {}, {}, {}, {}};
+    order.keeps_majority = order.kind != "partition-majorities-ring";
+    scene.apply("start-partition", to_value(order));
+    scene.stop();
+  }
+  EXPECT_EQ(scene.record(2).kind, "partition-clients");
+}
+
 TEST(Injector, WhereNodesDidNotMissEachOtherChanceCutsClientsOff) {
   Scene scene;
   const auto strike = [&](bool is_left_to_chance) {
