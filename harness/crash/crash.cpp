@@ -80,6 +80,7 @@ void CrashList::add(Crash crash) {
   const auto known = std::ranges::find(distinct, crash.identity, &Crash::identity);
   if (known != distinct.end()) {
     ++known->count;
+    if (known->exit.empty()) known->exit = std::move(crash.exit);
     if (std::ranges::count(known->nodes, crash.node) == 0) known->nodes.push_back(crash.node);
     return;
   }

@@ -277,21 +277,33 @@ std::string without_locations(std::string_view message) {
   return text;
 }
 
+std::string without_identifiers(std::string_view message) {
+  const auto is_upper = [](unsigned char c) { return std::isupper(c) != 0; };
+  const std::string words = without_locations(message);
+  std::string text;
+  for (const std::string_view word : strings::split(words, ' ')) {
+    const bool is_compound = strings::trim(word, ".").find_first_of("._") != npos;
+    const bool may_be_class = word.ends_with(':') || std::ranges::any_of(word, is_upper);
+    if (!is_compound || may_be_class) text.append(word).push_back(' ');
+  }
+  return text;
+}
+
 bool names_lost_connection(std::string_view message) {
   constexpr std::string_view signs[] = {
       // No connection
       "onnect", "ECONN", "SocketException", "o route to host", "is unreachable", "UNREACH",
-      "Communications link",
+      "Communications link", "etwork error", "NetworkError",
       // No response in time
       "imeout", "imed out", "TIMEDOUT", "eadline exceeded", "DeadlineExceeded", "DEADLINE_EXCEEDED",
       // The other side closed the connection
       "socket hang up", "ocket closed", "other side closed", "gone away", "went away",
-      "unexpected EOF", ": EOF", "end of file reached", "nexpected end of stream", "IncompleteRead",
-      "ended prematurely", "remature close", "sending to the backend",
+      "unexpected EOF", "UnexpectedEof", ": EOF", "end of file reached", "nexpected end of stream",
+      "IncompleteRead", "ended prematurely", "remature close", "sending to the backend",
       // A server that is not ready
       "navailable", "UNAVAILABLE", "Bad Gateway", "loading the dataset", "system is starting up",
       "system is shutting down"};
-  const std::string text = without_locations(message);
+  const std::string text = without_identifiers(message);
   return is_failed_fetch(message) ||
          std::ranges::any_of(signs, [&](auto sign) { return strings::contains(text, sign); });
 }
@@ -307,7 +319,8 @@ bool suggests_outage(std::string_view message) {
       // A server that is not ready
       "available", "ready", "starting", "loading", "shutting", "recover", "leader", "primary",
       "readonly", "read-only", "lock", "lease", "operational", "database", "server", "broker"};
-  const std::string text = strings::lower_case(without_locations(message));
+  std::string text = strings::lower_case(without_locations(message));
+  for (const char* word : {"release", "already"}) text = strings::replace_all(text, word, "");
   return std::ranges::any_of(signs, [&](auto sign) { return strings::contains(text, sign); });
 }
 

@@ -150,6 +150,8 @@ bool is_perl_or_php_bug(std::string_view line);
 // Removes the files and methods that Ruby and Rust name in a message, since "connection.rs" or
 // "reconnect" says nothing about the error.
 std::string without_locations(std::string_view message);
+// Also removes the names of fields and columns, such as "connection_fee" or "leases.id".
+std::string without_identifiers(std::string_view message);
 // Whether an error's message says that a dependency is down, starting or cut off.
 bool names_lost_connection(std::string_view message);
 // Whether it could be about that. This matches many more words, and so also some other errors.

@@ -152,13 +152,14 @@ bool is_underlying_cause(const CrashReport& earlier, const CrashReport& later) {
   return later.first_seen <= earlier.last_seen + consequence_window;
 }
 
-// The message with its root cause. Python and Ruby also chain a mistake in an error handler to the
-// error that it was handling, which then explains nothing.
+// The words of the message and its root cause. Python and Ruby also chain a mistake in an error
+// handler to the error that it was handling, which then explains nothing.
 std::string message_with_cause(const CrashReport& report) {
   const bool is_accident =
       contains_any(report.message, {"ValueError", "ArgumentError", "OverflowError", "RangeError",
                                     "FrozenError", "StopIteration", "UnicodeDecodeError"});
-  return is_accident ? report.message : report.message + " " + report.root_cause;
+  return without_identifiers(is_accident ? report.message
+                                         : report.message + " " + report.root_cause);
 }
 
 bool is_lost_connection(const CrashReport& report) {
@@ -167,7 +168,7 @@ bool is_lost_connection(const CrashReport& report) {
 
 // A worker that may no longer be the only one has to stop, and often does so with an exception.
 bool is_lost_lease(const CrashReport& report) {
-  const std::string text = strings::lower_case(without_locations(message_with_cause(report)));
+  const std::string text = strings::lower_case(message_with_cause(report));
   return contains_any(text, {"lease", "leader", " lock", ".lock", "locklost", "heartbeat"}) &&
          contains_any(text, {"lost", "expired", "no longer"});
 }
@@ -175,10 +176,12 @@ bool is_lost_lease(const CrashReport& report) {
 // What keeps a correct service from starting although its dependencies are healthy, such as a lock
 // or a connection that its previous process still holds.
 bool is_waiting_error(const CrashReport& report) {
-  const auto names_one = [](std::string_view text) {
-    return contains_any(text, {" lock", "Lock", "LOCK", "lease", "Lease", "in use", "already"});
-  };
-  return names_one(report.message) || names_one(report.root_cause) || is_lost_connection(report);
+  const std::string text = strings::replace_all(message_with_cause(report), "elease", "");
+  const bool names_predecessor = strings::contains(text, "already") &&
+                                 contains_any(text, {"running", "exist", "registered", "active",
+                                                     "taken", "held", "started", "bound"});
+  return is_lost_connection(report) || names_predecessor ||
+         contains_any(text, {" lock", "Lock", "LOCK", "lease", "Lease", "in use"});
 }
 
 // A lock or a lease that a killed predecessor has left behind, and that may yet expire.
@@ -340,6 +343,15 @@ std::vector<std::string> ProcessLog::last_lines(std::size_t count) const {
   return lines;
 }
 
+bool ProcessLog::follows_outage(const CrashReport& report) const {
+  const auto later_lines = static_cast<std::ptrdiff_t>(scanner_.lines() - report.first_line + 1);
+  const auto end = recent_.end() - std::min(later_lines, std::ssize(recent_));
+  const auto begin = end - std::min<std::ptrdiff_t>(context_lines, end - recent_.begin());
+  return std::any_of(begin, end, [&](const Line& line) {
+    return line.at + consequence_window >= report.first_seen && names_lost_connection(line.text);
+  });
+}
+
 // Removes the report that explains the exit, and the later ones, which are its consequences.
 std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time at) {
   using enum CrashReport::Severity;
@@ -437,6 +449,9 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
     return outcome(ExitCause::allowed);
   }
   if (status.signal == SIGKILL) return outcome(ExitCause::killed);
+  // This is how a write to a lost connection ends a program in C or Perl.
+  if (status.signal == SIGPIPE && faults.may_have_lost_dependency)
+    return outcome(ExitCause::unexplained);
   if (status.signal == SIGBUS && faults.disk_failed) return outcome(ExitCause::disk_fault);
   // Many programs stop on purpose by panicking, or by letting an exception go uncaught. Some
   // runtimes then exit and others abort, so the report decides.
@@ -462,9 +477,12 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
                              (faults.is_restarting && is_lock_error(*report)) ||
                              (faults.may_have_lost_dependency &&
                               (is_lost_connection(*report) || is_lost_lease(*report)));
-    const bool may_be_outage = faults.may_have_lost_dependency &&
-                               suggests_outage(report->message + " " + report->root_cause);
-    if (is_expected || faults.is_connecting || may_be_outage) {
+    const bool may_be_outage =
+        faults.may_have_lost_dependency &&
+        (follows_outage(*report) || suggests_outage(report->message + " " + report->root_cause));
+    const bool may_be_leftover =
+        faults.is_starting && strings::contains(report->message, "already");
+    if (is_expected || faults.is_connecting || may_be_outage || may_be_leftover) {
       Crash traceback = crash_of(*report);
       traceback.exit = status.text();
       tracebacks_->add(std::move(traceback));
@@ -491,6 +509,7 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
     crash.message = meaning.empty() ? "A fatal signal in one of its processes"
                                     : fmt::format("{} ({})", status.text(), meaning);
     if (!site.empty()) crash.message += " in " + site;
+    if (is_allowed(crash.message)) return outcome(ExitCause::allowed);
     crash.identity = crash.message;
     crash.log = last_lines(context_lines);
   }

@@ -406,8 +406,11 @@ void Supervisor::explain_exit(Node& node) {
   node.has_worked = node.has_worked || exit.at - std::max(node.started, ready_) >= max_connect_time;
   node.faults.is_restarting =
       logs_ != nullptr && node.is_restarted && !node.has_served && lifetime < max_connect_time;
-  node.faults.is_starting =
-      node.has_dependencies && node.is_restarted && !node.has_served && lifetime < max_connect_time;
+  // A worker that has exited after its last batch has left nothing that could hinder this start.
+  const bool is_next_batch =
+      node.is_between_runs && !node.was_killed && !was_disturbed(node, exit.at);
+  node.faults.is_starting = node.has_dependencies && node.is_restarted && !node.has_served &&
+                            lifetime < max_connect_time && !is_next_batch;
   node.faults.is_connecting = node.faults.is_starting && was_disturbed(node, exit.at);
   node.faults.may_have_lost_dependency =
       node.works_in_background && policy_.restarts && was_disturbed(node, exit.at);
@@ -499,6 +502,7 @@ void Supervisor::end_process(Node& node) {
   if (startup_time_ && !node.is_stopped) check_status(node);
   read_output(node, node.exit ? max_bytes_at_exit : max_bytes_per_poll);
   explain_exit(node);
+  node.was_killed = !node.exit;
   node.exit.reset();
   node.restart_at.reset();
   node.is_stopped = true;

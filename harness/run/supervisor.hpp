@@ -133,6 +133,7 @@ class Supervisor final : public ForwardingCluster,
     bool has_worked = false;       // one of its processes served a client or ran for a while
     int early_exits = 0;           // before the first fault and before it has worked
     bool is_between_runs = false;  // a worker whose last exit had status 0
+    bool was_killed = false;       // its previous process did not exit by itself
     bool is_disk_failing = false;
     std::optional<Time> last_exit;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded

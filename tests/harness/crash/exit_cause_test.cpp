@@ -142,7 +142,9 @@ TEST(ExitCause, a_bug_that_ends_perl_or_php_is_a_crash) {
 TEST(ExitCause, a_worker_may_die_of_a_dependency_that_closes_its_connection_or_is_starting) {
   for (const std::string& output :
        {ruby_exception("end of file reached (EOFError)"), go_panic("Get \"http://api/\": EOF"),
-        go_panic("context deadline exceeded"), python_uncaught("OSError: No route to host"),
+        go_panic("context deadline exceeded"),
+        std::string("thread 'main' panicked at w.rs:4:1:\nError { kind: UnexpectedEof }\n"),
+        python_uncaught("OSError: No route to host"),
         python_uncaught("http.client.IncompleteRead: IncompleteRead(0 bytes read)"),
         python_uncaught("BusyLoadingError: Redis is loading the dataset in memory"),
         java_uncaught("kv.SqlException: FATAL: the database system is starting up")}) {
@@ -171,6 +173,58 @@ TEST(ExitCause, the_location_of_an_error_does_not_excuse_it) {
   const std::string rust = "panicked at src/connection.rs:4:9: gap in the log";
   EXPECT_EQ(crash_of_worker("thread 'main' panicked at src/connection.rs:4:9:\ngap in the log\n"),
             rust);
+}
+
+TEST(ExitCause, the_name_of_a_field_does_not_excuse_an_error) {
+  FaultExposure starting;
+  starting.is_starting = starting.is_connecting = starting.may_have_lost_dependency = true;
+  for (const char* error : {"Invalid: connection_fee is negative", "Violation: leases.id"}) {
+    EXPECT_EQ(crash_of_worker(python_uncaught(error)), "unknown") << error;
+    EXPECT_TRUE(ExitedProcess(python_uncaught(error)).exit("exit 1", starting).may_be_bug) << error;
+  }
+  EXPECT_EQ(crash_of_worker(python_uncaught("pg8000.exceptions.InterfaceError: network error")),
+            "");
+  EXPECT_EQ(crash_of_worker(python_uncaught("socket.timeout: _ssl.c:989")), "");
+}
+
+TEST(ExitCause, a_starting_service_is_excused_only_for_what_its_predecessor_may_have_left) {
+  FaultExposure starting;
+  starting.is_starting = true;
+  const auto outcome = [&](const char* error) {
+    return ExitedProcess(python_uncaught(error)).exit("exit 1", starting);
+  };
+  EXPECT_TRUE(outcome("RuntimeError: order 100 cannot be released").crash);
+  EXPECT_TRUE(outcome("RuntimeError: order 100 was already shipped").may_be_bug);
+  const auto leftover = outcome("ValueError: There exists an active worker named 'w' already");
+  EXPECT_FALSE(leftover.crash || leftover.may_be_bug);
+}
+
+TEST(ExitCause, a_worker_that_logs_an_outage_just_before_it_dies_is_unknown) {
+  const std::string panic = go_panic("context canceled");
+  EXPECT_EQ(crash_of_worker("lost the connection to redis\n" + panic), "unknown");
+  EXPECT_EQ(crash_of_worker(panic), "panic: context canceled");
+}
+
+TEST(ExitCause, a_pattern_may_allow_a_signal_that_left_no_report) {
+  ExitedProcess process("");
+  process.policy.allowed_patterns = {"SIGPIPE"};
+  EXPECT_EQ(process.exit("signal 13").cause, ExitCause::allowed);
+}
+
+TEST(ExitCause, only_a_worker_may_die_of_sigpipe) {
+  EXPECT_EQ(crash_of_worker("", "signal 13"), "");
+  EXPECT_TRUE(ExitedProcess("").exit("signal 13").crash);
+}
+
+TEST(ExitCause, a_traceback_is_listed_with_an_exit_that_followed_a_later_occurrence) {
+  ExitedProcess worker(python_uncaught("TimeoutError: timed out"));
+  worker.log.flush();
+  worker.print(python_uncaught("TimeoutError: timed out"), seconds(9));
+  FaultExposure faults;
+  faults.may_have_lost_dependency = true;
+  worker.exit("exit 1", faults, seconds(9));
+  ASSERT_EQ(worker.tracebacks.distinct.size(), 1u);
+  EXPECT_EQ(worker.tracebacks.distinct.front().exit, "exit status 1");
 }
 
 TEST(ExitCause, a_worker_may_die_of_a_lost_lease) {
