@@ -186,11 +186,9 @@ bool is_waiting_error(const CrashReport& report) {
 
 // A lock or a lease that a killed predecessor has left behind, and that may yet expire.
 bool is_lock_error(const CrashReport& report) {
-  const auto names_one = [](std::string_view text) {
-    return contains_any(text, {"is locked", "locked by", "lock file", "lockfile", "lock is held",
-                               "acquire lock", "acquire the lock", " lease", "already running"});
-  };
-  return names_one(report.message) || names_one(report.root_cause);
+  const std::string text = message_with_cause(report);
+  return contains_any(text, {"is locked", "locked by", "lock file", "lockfile", "lock is held",
+                             "acquire lock", "acquire the lock", " lease", "already running"});
 }
 
 // A frame of a stack that a program or its runtime prints before it aborts, or a heading of one.

@@ -177,7 +177,8 @@ TEST(ExitCause, the_location_of_an_error_does_not_excuse_it) {
 
 TEST(ExitCause, the_name_of_a_field_does_not_excuse_an_error) {
   FaultExposure starting;
-  starting.is_starting = starting.is_connecting = starting.may_have_lost_dependency = true;
+  starting.is_starting = starting.is_restarting = true;
+  starting.is_connecting = starting.may_have_lost_dependency = true;
   for (const char* error : {"Invalid: connection_fee is negative", "Violation: leases.id"}) {
     EXPECT_EQ(crash_of_worker(python_uncaught(error)), "unknown") << error;
     EXPECT_TRUE(ExitedProcess(python_uncaught(error)).exit("exit 1", starting).may_be_bug) << error;
