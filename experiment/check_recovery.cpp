@@ -340,8 +340,10 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
                 "or a status in `client.refusals`");
   }
   const auto is_unserved_update = [](const Operation& operation) {
-    return operation.f != "read" && operation.outcome != Outcome::ok &&
-           http_status_in(operation.error.value_or("")) != 0;
+    const std::string error = operation.error.value_or("");
+    const bool is_mismatch = operation.f == "cas" && error_prefix(error) == "precondition-failed";
+    return operation.f != "read" && operation.outcome != Outcome::ok && !is_mismatch &&
+           http_status_in(error) != 0;
   };
   const auto last =
       std::ranges::find_if(operations.rbegin(), operations.rend(), is_unserved_update);
