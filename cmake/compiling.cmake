@@ -51,6 +51,9 @@ if(FAULTRIG_SANITIZER)
   add_compile_options(-fsanitize=${FAULTRIG_SANITIZER} -fno-omit-frame-pointer
                       -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${FAULTRIG_SANITIZER})
+  if(FAULTRIG_SANITIZER MATCHES "address" AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
+    add_compile_definitions(__SANITIZE_ADDRESS__=1)  # as g++ does
+  endif()
   if(FAULTRIG_SANITIZER STREQUAL "thread" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # Asio has fences, which ThreadSanitizer does not see; they have led to no false alarm here.
     add_compile_options(-Wno-tsan)
@@ -75,4 +78,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   if(FAULTRIG_BATCHES)  # clang-tidy cannot read what g++ has precompiled
     include(cmake/optimization.cmake)
   endif()
+elseif(FAULTRIG_SANITIZER AND NOT FAULTRIG_FUZZ)
+  # Optimizing instrumented code is slow, so the tests and the layers that neither compute nor drive load do without.
+  function(faultrig_optimize target)
+    if(target MATCHES "_tests$|^faultrig_(campaign|commands|runner)$")
+      target_compile_options(${target} PRIVATE -O0)
+    endif()
+  endfunction()
 endif()

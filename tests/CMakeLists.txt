@@ -56,6 +56,8 @@ function(faultrig_tests name folder)
                         GTest::gtest_main rapidcheck)
   if(TARGET faultrig_headers_tests)
     faultrig_use_headers(${name}_tests faultrig_headers_tests)
+  elseif(COMMAND faultrig_optimize)
+    faultrig_optimize(${name}_tests)
   endif()
   list(APPEND suite_PROPERTIES ENVIRONMENT_MODIFICATION "RC_PARAMS=string_prepend:seed=1 ")
   set(registered_separately Corpus.*)  # checkers.public_histories runs it
