@@ -25,7 +25,7 @@ class ListModel : public AccumulatingModel {
   // `initial` is a list, or nil for an empty one.
   explicit ListModel(const Value& initial);
   Command compile(const Operation& operation);
-  ModelState initial() const { return initial_; }
+  ModelState initial() const { return initial_; }  // the list that the constructor was given
   std::optional<ModelState> step(ModelState state, const Command& command);
   bool is_pure(const Command& command) const { return command.kind == Kind::read; }
   // Returns the state that a read saw; nullopt for an append.

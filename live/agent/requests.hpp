@@ -234,7 +234,7 @@ struct ProbeRequest {
   }
 };
 
-struct ProbeAnswer {
+struct ProbeAnswer {  // the peers that a node could not reach over the network, and why
   struct Broken {
     std::string name;
     std::string why;
