@@ -8,6 +8,7 @@
 #include <boost/asio/io_context.hpp>
 #include <deque>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "checkers/strings.hpp"
@@ -16,6 +17,7 @@
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "live/clients/drain_progress.hpp"
+#include "live/clients/filtered_tables.hpp"
 #include "live/clients/raw_requests.hpp"
 #include "live/clients/service_requests.hpp"
 
@@ -151,6 +153,12 @@ class SqlInvariantWatch final : public RunObserver {
             "{} rejected invariant `{}` in {} of its checks, first with: {}", query.node,
             query.invariant.name, query.late_rejections, query.late_rejection));
       }
+      if (!query.empty_tables.empty() && query.unseen_tables.empty()) {
+        record.warnings.push_back(fmt::format(
+            "invariant `{}` may have had nothing to check, since `{}` had no rows at the end{}",
+            query.invariant.name, fmt::join(query.empty_tables, "` and `"),
+            has_worker_ ? "; if a worker should write them, read its log" : ""));
+      }
       const bool is_draining = query.violation && query.invariant.is_eventual && !is_overdue(query);
       if (query.violation && !is_draining) {
         record.broken_invariants.push_back(*query.violation);
@@ -178,6 +186,9 @@ class SqlInvariantWatch final : public RunObserver {
     std::optional<Time> last_progress = {};
     std::string error = {};
     std::optional<BrokenInvariant> violation = {};
+    // Once it has held at the end, its tables are looked at until one of them has rows.
+    std::vector<std::string> unseen_tables = {};
+    std::set<std::string> empty_tables = {};
 
     bool is_decided() const { return has_held_at_end || (violation && !invariant.is_eventual); }
   };
@@ -196,6 +207,7 @@ class SqlInvariantWatch final : public RunObserver {
   // Before the end, an eventual invariant runs only until its SQL has proved valid.
   void send_due_queries() {
     for (Query& query : queries_) {
+      if (!query.is_in_flight && !query.unseen_tables.empty()) look_for_rows(query);
       const bool is_early = query.invariant.is_eventual && query.has_worked && !final_since_;
       if (query.is_in_flight || query.is_decided() || is_early || driver_->now() < query.due) {
         continue;
@@ -236,6 +248,9 @@ class SqlInvariantWatch final : public RunObserver {
     ++results_;
     query.violation.reset();
     query.has_held_at_end = is_final && rows->as_list().empty();
+    if (query.has_held_at_end && !query.invariant.is_eventual) {
+      query.unseen_tables = filtered_tables(query.invariant.sql);
+    }
     if (rows->as_list().empty()) return;
     if (query.invariant.is_eventual && query.drain.has_advanced(rows->as_list())) {
       query.last_progress = driver_->now();
@@ -250,6 +265,26 @@ class SqlInvariantWatch final : public RunObserver {
         {},
         driver_->now(),
         query.node};
+  }
+
+  // Asks for a row of the next table. A name that is not a table only gets an error.
+  static void look_for_rows(Query& query) {
+    query.is_in_flight = true;
+    const std::string sql = fmt::format("SELECT 1 FROM {} LIMIT 1", query.unseen_tables.back());
+    const auto take_rows = [&query](const RpcResult& result) {
+      query.is_in_flight = false;
+      const Value* const answer = std::get_if<Value>(&result);
+      const Value* const rows = answer == nullptr ? nullptr : answer->find("rows");
+      if (rows != nullptr) query.empty_tables.insert(query.unseen_tables.back());
+      query.unseen_tables.pop_back();
+      if (answer == nullptr || (rows != nullptr && !rows->as_list().empty())) {
+        query.unseen_tables.clear();
+        query.empty_tables.clear();
+      }
+    };
+    query.client->call(0, query.node,
+                       Value::map({{"type", "query"}, {"sql", sql}, {must_be_query, true}}),
+                       take_rows);
   }
 
   void take_error(Query& query, const RpcResult& result) const {
@@ -319,7 +354,9 @@ class SqlInvariantWatch final : public RunObserver {
     send_due_queries();
     loop_.run_one_for(std::chrono::milliseconds(20));
     loop_.poll();
-    return std::ranges::all_of(queries_, is_done);
+    return std::ranges::all_of(queries_, [&](const Query& query) {
+      return is_done(query) && query.unseen_tables.empty();
+    });
   }
 
   boost::asio::io_context loop_{1};

@@ -12,6 +12,7 @@ expect_output 'once. is broken'
 check 0 1s "[invariants]
 $drains
 once = 'SELECT k FROM kv WHERE k < 0'"
+expect_no_output 'nothing to check'
 
 check 1 2s "[invariants]
 empty = 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT k + 7 FROM kv'"
@@ -24,7 +25,10 @@ command = ['sleep', 'infinity']
 depends_on = ['db']"
 check 0 7s "$worker
 [invariants]
-no_mail = 'SELECT n FROM mails'"
+no_mail = 'SELECT n FROM mails'
+mail_once = 'WITH sent AS (SELECT n FROM mails) SELECT n FROM sent GROUP BY n HAVING count(*) > 1'"
+expect_output 'mail_once. may have had nothing to check, since .mails. had no rows.*read its log'
+expect_no_output 'no_mail. may'
 check 254 15s "$worker
 [invariants]
 typo = 'SELECT n FROM males'"

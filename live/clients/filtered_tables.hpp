@@ -1,0 +1,15 @@
+// Finds the tables in which an invariant's query looks for offending rows. If they are all empty,
+// the invariant holds without having checked anything.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace faultrig::live {
+
+// Returns the distinct names that follow FROM or JOIN. This is not a parser, so some may not be
+// tables. Returns none for a query without a condition, since that demands an empty table.
+std::vector<std::string> filtered_tables(std::string_view sql);
+
+}  // namespace faultrig::live
