@@ -140,13 +140,12 @@ Value::List links_between_services(const TargetManifest& manifest, const RunReco
 }
 
 // Makes one control run, and throws what the runner throws. `purpose` completes "a control run
-// ...".
+// ...". `doubt` says why a run without a finding needs it.
 Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_view purpose,
-                  const Cancellation& cancellation) {
+                  const Cancellation& cancellation, std::string_view doubt = "") {
   const bool is_stored = trial.request.is_stored;
-  if (is_stored && !runner.output().quiet && trial.result.findings.empty() &&
-      std::ranges::none_of(trial.result.verdicts, is_unknown_for_page_size)) {
-    fmt::print(stderr, "unknown outcomes may hide losses, so next is a control run {}\n", purpose);
+  if (is_stored && !runner.output().quiet && !doubt.empty()) {
+    fmt::print(stderr, "{}, so next is a control run {}\n", doubt, purpose);
   } else if (is_stored && !runner.output().quiet) {
     fmt::print(stderr, "checking the finding with a control run {}\n", purpose);
   }
@@ -158,11 +157,12 @@ Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_
 }
 
 // Returns a function that makes control runs whose own findings count. An error makes one unknown.
-auto checked_controls(Runner& runner, const Trial& trial, const Cancellation& cancellation) {
-  return [&](RunPlan plan, std::string_view kind) {
+auto checked_controls(Runner& runner, const Trial& trial, const Cancellation& cancellation,
+                      std::string_view doubt = "") {
+  return [&, doubt](RunPlan plan, std::string_view kind) {
     Trial control{.request = {}};
     try {
-      control = run_control(runner, trial, std::move(plan), kind, cancellation);
+      control = run_control(runner, trial, std::move(plan), kind, cancellation, doubt);
       ignore_goals(control.result);  // goals apply to the full plan, not to this run
       control.result.ignore(limits_verdict);
     } catch (const std::exception& error) {
@@ -366,7 +366,7 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
   if (ran_to_completion(trial)) suspect_checks_.learn_from(trial);
   if (trial.result.validity != Validity::invalid) {
     const auto paged = std::ranges::find_if(trial.result.verdicts, is_unknown_for_page_size);
-    return paged == trial.result.verdicts.end() ? review_unknown_outcomes(trial)
+    return paged == trial.result.verdicts.end() ? review_hidden_bugs(trial)
                                                 : review_page_size(trial, paged->checker);
   }
   return review_findings(trial);
@@ -411,22 +411,40 @@ std::vector<Trial> ControlRuns::review_findings(Trial& trial) {
   return runs;
 }
 
-std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
-  RunRecord& record = trial.run.record;
+std::vector<Trial> ControlRuns::review_hidden_bugs(Trial& trial) {
+  const RunRecord& record = trial.run.record;
   if (!record.plan.has_own_manifest() || !ran_to_completion(trial) || record.interrupted ||
       !has_user_setup(record.plan, runner_.experiment().manifest) || cancellation_.is_requested()) {
     return {};
   }
   RunPlan plain = control_plan(trial, ControlKind::without_instruments);
   remove_stalls(plain, record);
-  MaskedLosses found = masked_losses_.check(
-      trial, plain, links_between_services(runner_.experiment().manifest, record),
-      checked_controls(runner_, trial, cancellation_));
+  const TargetManifest& manifest = runner_.experiment().manifest;
+  ControlResult exits = service_exits_.check(
+      trial, plain, manifest,
+      checked_controls(runner_, trial, cancellation_, "a service exited during the faults"));
+  if (exits.control) {  // it may have kills, whose findings need control runs of their own
+    review_findings(*exits.control);
+    exits.is_confirmed = exits.control->result.validity == Validity::invalid;
+    if (!exits.is_confirmed) {
+      exits.reason = "in a control run, " + exits.control->result.reason();
+      exits.control.reset();
+    }
+  }
+  std::vector<Trial> runs = apply_result(std::move(exits), trial);
+  if (!runs.empty() || cancellation_.is_requested()) return runs;
+  return apply_result(masked_losses_.check(trial, plain, links_between_services(manifest, record),
+                                           checked_controls(runner_, trial, cancellation_,
+                                                            "unknown outcomes may hide losses")),
+                      trial);
+}
+
+std::vector<Trial> ControlRuns::apply_result(ControlResult found, Trial& trial) {
   if (found.reason.empty()) return {};
   // The end of a budget says nothing about the system, whereas Ctrl-C leaves the check undone.
   const bool is_out_of_time = cancellation_.is_requested() && !cancellation_.is_by_signal();
   if (found.check.empty() || (is_out_of_time && !found.control)) {
-    record.warnings.push_back(found.reason);
+    trial.run.record.warnings.push_back(found.reason);
     return {};
   }
   downgrade_checks(trial.result.verdicts, {}, {{found.check, found.reason}});

@@ -15,7 +15,7 @@
 // Updates that are missing get the control runs of missing_work.hpp first, with or without an
 // instrument.
 //
-// A run without a finding may need the control runs of masked_losses.hpp.
+// A run without a finding may need the control runs of service_exits.hpp and masked_losses.hpp.
 //
 // Cost: one run for a finding that recurs readily and at most nine for any other, once a campaign.
 #pragma once
@@ -31,6 +31,7 @@
 
 #include "campaign/masked_losses.hpp"
 #include "campaign/missing_work.hpp"
+#include "campaign/service_exits.hpp"
 #include "campaign/suspect_checks.hpp"
 #include "runner/runner.hpp"
 
@@ -85,10 +86,12 @@ class ControlRuns {
 
   // The part of `review` for an invalid run.
   std::vector<Trial> review_findings(Trial& trial);
-  // If this run's unknown outcomes could hide lost updates, makes control runs that would show
+  // If this run's faults could hide a crash or lost updates, makes control runs that would show
   // them. If one does, or cannot be made, this run becomes unknown. Returns the control run that
-  // confirms a loss, if any.
-  std::vector<Trial> review_unknown_outcomes(Trial& trial);
+  // confirms a bug, if any.
+  std::vector<Trial> review_hidden_bugs(Trial& trial);
+  // Records the result of such control runs in this run. Returns the one that confirms a bug.
+  std::vector<Trial> apply_result(ControlResult found, Trial& trial);
   // Tests whether a list that stopped at a usual page size really has pages. Returns the control
   // run that confirms stopped work instead, if any.
   std::vector<Trial> review_page_size(Trial& trial, const std::string& check);
@@ -111,6 +114,7 @@ class ControlRuns {
   Cancellation cancellation_;
   SuspectChecks suspect_checks_;
   MissingWorkControls missing_work_;
+  ServiceExitControls service_exits_;
   MaskedLossControls masked_losses_;
   mutable std::mutex mutex_;  // guards the members below; findings are keyed by `failure_of`'s name
   std::condition_variable case_closed_;

@@ -125,13 +125,6 @@ std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& pl
   return controls;
 }
 
-// Returns why the run did not finish, or an empty string if it did.
-std::string why_unfinished(const Trial& run) {
-  if (run.was_cancelled) return "it was interrupted";
-  if (!run.result.environment_error.empty()) return run.result.environment_error;
-  return run.result.operations.empty() ? run.result.reason() : "";
-}
-
 // A control run may well show too little activity or too few faults.
 bool is_undecided_check(const Verdict& verdict) {
   return verdict.validity == Validity::unknown && verdict.checker != checks::activity &&
@@ -140,7 +133,7 @@ bool is_undecided_check(const Verdict& verdict) {
 
 // Returns why a control run's own load may explain its finding, or an empty string.
 std::string why_load_may_explain(const Finding& finding, std::string_view kind, RunPlan plan,
-                                 const MaskedLossControls::MakeRun& make) {
+                                 const MakeControlRun& make) {
   const bool has_backlog = kind == late_dequeues_kind && finding.check == "total-queue";
   if (!has_backlog && kind != one_way_kind) return "";
   plan.fault_script.clear();
@@ -161,8 +154,8 @@ bool MaskedLossControls::take_turn(const std::string& workload, std::string_view
   return ++runs_[{workload, std::string(kind)}] <= max_runs;
 }
 
-MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
-                                       const Value::List& links, const MakeRun& make) {
+ControlResult MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
+                                        const Value::List& links, const MakeControlRun& make) {
   const RunPlan& plan = trial.run.record.plan;
   if (trial.run.record.faults.empty()) {  // it serves as that control run itself
     take_turn(plan.workload, no_faults_kind, 1);
@@ -174,7 +167,7 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
   }
   const std::string updates =
       counted(unknown, plan.workload == "queue" ? "dequeue" : "update") + " with unknown outcomes";
-  MaskedLosses warning;
+  ControlResult warning;
   bool is_last_control_masked = false;
   for (const auto& [kind, control, max_runs] : loss_controls_for(trial, plain, links)) {
     if ((kind == reply_bursts_kind || kind == one_way_kind) && !is_last_control_masked) continue;
@@ -190,10 +183,7 @@ MaskedLosses MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
       } else if (!checks::is_about_liveness(finding.check) && finding.check != checks::crashes) {
         reason += fmt::format(", which {} can hide in this run", updates);
       }
-      if (trial.request.is_stored && run.folder.parent_path().filename() == "controls") {
-        reason +=
-            fmt::format("; see controls/{} in this run's folder", run.folder.filename().string());
-      }
+      reason += pointer_to_control(trial, run);
       return {reason, finding.check, std::move(run), doubt.empty()};
     }
     const std::string lead = fmt::format("{} may hide losses, and a control run {}", updates, kind);

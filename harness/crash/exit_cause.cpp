@@ -341,15 +341,6 @@ std::vector<std::string> ProcessLog::last_lines(std::size_t count) const {
   return lines;
 }
 
-bool ProcessLog::follows_outage(const CrashReport& report) const {
-  const auto later_lines = static_cast<std::ptrdiff_t>(scanner_.lines() - report.first_line + 1);
-  const auto end = recent_.end() - std::min(later_lines, std::ssize(recent_));
-  const auto begin = end - std::min<std::ptrdiff_t>(context_lines, end - recent_.begin());
-  return std::any_of(begin, end, [&](const Line& line) {
-    return line.at + consequence_window >= report.first_seen && names_lost_connection(line.text);
-  });
-}
-
 // Removes the report that explains the exit, and the later ones, which are its consequences.
 std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time at) {
   using enum CrashReport::Severity;
@@ -475,12 +466,12 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
                              (faults.is_restarting && is_lock_error(*report)) ||
                              (faults.may_have_lost_dependency &&
                               (is_lost_connection(*report) || is_lost_lease(*report)));
-    const bool may_be_outage =
-        faults.may_have_lost_dependency &&
-        (follows_outage(*report) || suggests_outage(report->message + " " + report->root_cause));
     const bool may_be_leftover =
         faults.is_starting && strings::contains(report->message, "already");
-    if (is_expected || faults.is_connecting || may_be_outage || may_be_leftover) {
+    // No list of words covers every way to report an outage, so the message never makes such an
+    // exit a crash. That takes the control run of campaign/service_exits.hpp.
+    const bool may_be_outage = faults.is_connecting || faults.may_have_lost_dependency;
+    if (is_expected || may_be_outage || may_be_leftover) {
       Crash traceback = crash_of(*report);
       traceback.exit = status.text();
       tracebacks_->add(std::move(traceback));

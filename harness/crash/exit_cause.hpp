@@ -93,8 +93,6 @@ class ProcessLog {
   };
   // Removes and returns the report that explains the exit, if there is one.
   std::optional<CrashReport> take_cause(const ExitStatus& status, Time at);
-  // Returns whether a line just before the report names a lost connection, which may be its reason.
-  bool follows_outage(const CrashReport& report) const;
   // Converts a report from the log into this node's Crash, with its text shortened and safe to
   // print.
   Crash crash_of(const CrashReport& report) const;

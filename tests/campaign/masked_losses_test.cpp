@@ -10,7 +10,7 @@ namespace faultrig {
 namespace {
 
 // Checks a counter's run with five indeterminate adds. Its control run has this result.
-MaskedLosses check_with_control(const Trial& control) {
+ControlResult check_with_control(const Trial& control) {
   Trial trial{.request = {}};
   RunPlan& plan = trial.run.record.plan;
   plan.workload = trial.result.workload = "counter";

@@ -102,7 +102,7 @@ TEST(ExitCause, ruby_prints_the_causes_of_an_exception_after_it) {
   EXPECT_EQ(crash_of_worker(ruby_exception(bug) + wrapper + timeout), "w.rb:5:in `poll': " + bug);
   EXPECT_EQ(crash_of_worker(timeout + ruby_exception(bug) + timeout), "w.rb:5:in `poll': " + bug);
   EXPECT_EQ(crash_of_worker(wrapper + timeout), "");
-  EXPECT_EQ(crash_of_worker(wrapper), "w.rb:5:in `poll': cannot poll (Queue::Error)");
+  EXPECT_EQ(crash_of_worker(wrapper), "unknown");
 
   ExitedProcess survivor(ruby_exception(bug));
   survivor.print(timeout, seconds(3));
@@ -116,9 +116,12 @@ TEST(ExitCause, the_abort_of_dotnet_is_explained_by_its_exception) {
       "\n ---> System.Net.Http.HttpIOException: The response ended prematurely.";
   const std::string failure = "System.Net.Http.HttpRequestException: An error occurred.";
   EXPECT_EQ(crash_of_worker(dotnet_uncaught(failure + reset), "signal 6"), "");
-  for (const std::string bug : {"Kv.GapException: 4", "System.KeyNotFoundException: Connection"}) {
-    EXPECT_EQ(crash_of_worker(dotnet_uncaught(bug), "signal 6"), "Unhandled exception. " + bug);
-  }
+  const std::string bug = "System.KeyNotFoundException: Connection";
+  EXPECT_EQ(crash_of_worker(dotnet_uncaught(bug), "signal 6"), "Unhandled exception. " + bug);
+  const std::string gap = dotnet_uncaught("Kv.GapException: 4");
+  EXPECT_EQ(crash_of_worker(gap, "signal 6"), "unknown");
+  EXPECT_EQ(ExitedProcess(gap).exit("signal 6").crash.value_or(Crash()).message,
+            "Unhandled exception. Kv.GapException: 4");
 }
 
 TEST(ExitCause, a_bug_that_ends_perl_or_php_is_a_crash) {
@@ -159,7 +162,7 @@ TEST(ExitCause, a_worker_whose_exception_may_be_an_outage_or_a_bug_is_unknown) {
       "\nDuring handling of the above exception, another exception occurred:\n\n";
   EXPECT_EQ(crash_of_worker(while_handling + python_uncaught("RuntimeError: giving up")), "");
   EXPECT_EQ(crash_of_worker(while_handling + python_uncaught("ValueError: negative")), "unknown");
-  EXPECT_EQ(crash_of_worker(python_uncaught("ValueError: negative")), "ValueError: negative");
+  EXPECT_EQ(crash_of_worker(python_uncaught("ValueError: negative")), "unknown");
   EXPECT_EQ(crash_of_worker(ruby_exception("must not be negative (ArgumentError)") +
                             ruby_exception("Connection refused (Errno::ECONNREFUSED)")),
             "unknown");
@@ -168,11 +171,12 @@ TEST(ExitCause, a_worker_whose_exception_may_be_an_outage_or_a_bug_is_unknown) {
 }
 
 TEST(ExitCause, the_location_of_an_error_does_not_excuse_it) {
-  const std::string ruby = "timeout.rb:3:in `block in reconnect': gap in the log (Corrupt)";
-  EXPECT_EQ(crash_of_worker(ruby + "\n"), ruby);
-  const std::string rust = "panicked at src/connection.rs:4:9: gap in the log";
-  EXPECT_EQ(crash_of_worker("thread 'main' panicked at src/connection.rs:4:9:\ngap in the log\n"),
-            rust);
+  for (const char* output :
+       {"timeout.rb:3:in `block in reconnect': gap in the log (Corrupt)\n",
+        "thread 'main' panicked at src/connection.rs:4:9:\ngap in the log\n"}) {
+    EXPECT_EQ(crash_of_worker(output), "unknown") << output;
+    EXPECT_TRUE(ExitedProcess(output).exit("exit 1").crash) << output;
+  }
 }
 
 TEST(ExitCause, the_name_of_a_field_does_not_excuse_an_error) {
@@ -200,10 +204,11 @@ TEST(ExitCause, a_starting_service_is_excused_only_for_what_its_predecessor_may_
   EXPECT_FALSE(leftover.crash || leftover.may_be_bug);
 }
 
-TEST(ExitCause, a_worker_that_logs_an_outage_just_before_it_dies_is_unknown) {
+TEST(ExitCause, an_exception_without_any_sign_of_an_outage_is_a_crash_only_outside_one) {
   const std::string panic = go_panic("context canceled");
-  EXPECT_EQ(crash_of_worker("lost the connection to redis\n" + panic), "unknown");
-  EXPECT_EQ(crash_of_worker(panic), "panic: context canceled");
+  EXPECT_EQ(crash_of_worker(panic), "unknown");
+  EXPECT_EQ(ExitedProcess(panic).exit("exit 2").crash.value_or(Crash()).message,
+            "panic: context canceled");
 }
 
 TEST(ExitCause, a_pattern_may_allow_a_signal_that_left_no_report) {
@@ -231,7 +236,7 @@ TEST(ExitCause, a_traceback_is_listed_with_an_exit_that_followed_a_later_occurre
 TEST(ExitCause, a_worker_may_die_of_a_lost_lease) {
   EXPECT_EQ(crash_of_worker(python_uncaught("LeadershipLost: exiting")), "");
   EXPECT_EQ(crash_of_worker(go_panic("the lease has expired")), "");
-  EXPECT_EQ(crash_of_worker(go_panic("job 7 was lost")), "panic: job 7 was lost");
+  EXPECT_EQ(crash_of_worker(go_panic("job 7 was lost")), "unknown");
   EXPECT_EQ(crash_of_worker(python_uncaught("KeyError: lease_lost")), "KeyError: lease_lost");
   EXPECT_TRUE(ExitedProcess(go_panic("the lease has expired")).exit("exit 2").crash);
 }

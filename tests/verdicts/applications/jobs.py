@@ -3,6 +3,7 @@
 A job that is taken and not acknowledged is offered again after its lease.
 """
 import json
+import os
 import sys
 import threading
 import time
@@ -56,6 +57,11 @@ def work(mode):
             for job in jobs:
                 count += 1
                 first_job = first_job or reached
+                if job == 25 and mode.startswith("fails-once") and not os.path.exists("failed"):
+                    open("failed", "w").close()
+                    if mode == "fails-once-quietly":
+                        sys.exit(1)
+                    raise RuntimeError("the connection fee of job 25 timed out")
                 if count == 3 and mode == "interrupted-before-effect":
                     continue
                 if count != 3 or mode != "drops-a-job":
@@ -67,6 +73,8 @@ def work(mode):
         except OSError as error:
             if mode == "dies-when-disconnected":
                 raise
+            if mode == "dies-in-its-own-words":
+                raise RuntimeError("nothing more to do") from None
             if mode == "mishandles-errors":
                 print(error.job)
             if mode == "gives-up" and time.monotonic() - reached > 6:
