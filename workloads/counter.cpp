@@ -112,9 +112,10 @@ WorkloadMaker read_counter_workload(const RunPlan& plan) {
       workload.codec = std::make_unique<SummingCodec>(sum);
       workload.final_wait = 3 * counter.within;  // as long as the nodes may go on changing
       last.max_lag = counter.within;
-      last.is_behind = [sum](const LastAnswers& answers) {
+      last.is_behind = [sum, can_fall = counter.deltas.negative](const LastAnswers& answers) {
         return std::ranges::any_of(answers, [&](const std::vector<Value>& of_node) {
-          return of_node.front().as_integer() < *sum;
+          const std::int64_t read = of_node.front().as_integer();
+          return can_fall ? read != *sum : read < *sum;
         });
       };
     }
