@@ -129,7 +129,12 @@ std::vector<std::string> visible_paths(const NodeProgram& program, const Placeho
     paths.push_back(folder.string().ends_with("bin") ? folder.parent_path() : folder);
   }
   const auto add_if_path = [&](const std::string& text) {
-    if (text.rfind('/', 0) == 0 && ::access(text.c_str(), F_OK) == 0) paths.push_back(text);
+    if (text.rfind('/', 0) != 0 || ::access(text.c_str(), F_OK) != 0) return;
+    // A program of a Python virtual environment needs all of that environment.
+    const fs::path environment = fs::path(text).parent_path().parent_path();
+    const bool is_in_environment = environment.parent_path() != environment.root_path() &&
+                                   ::access((environment / "pyvenv.cfg").c_str(), F_OK) == 0;
+    paths.push_back(is_in_environment ? environment.string() : text);
   };
   for (const auto* words : {&program.command, &program.words_within}) {
     for (const std::string& argument : *words) {
@@ -138,8 +143,15 @@ std::vector<std::string> visible_paths(const NodeProgram& program, const Placeho
       add_if_path(find_program(argument));
     }
   }
-  for (const std::string& entry : program.environment)
-    add_if_path(entry.substr(entry.find('=') + 1));
+  for (const std::string& entry : program.environment) {
+    const std::string value = entry.substr(entry.find('=') + 1);
+    add_if_path(value);
+    if (!strings::contains(value, ":")) continue;
+    // A search path, such as PYTHONPATH. All of /tmp must not become visible because of one.
+    for (const std::string_view part : strings::split(value, ':')) {
+      if (part.starts_with("/tmp/") && part.size() > 5) add_if_path(std::string(part));
+    }
+  }
   return paths;
 }
 
