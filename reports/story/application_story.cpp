@@ -301,7 +301,8 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
       chapter.suggestions.emplace_back(
           "No fault was needed, so check that `client.read` returns all rows.");
     } else if (request.attempts.front().outcome == Outcome::ok &&
-               ended_at(request.attempts.front()) < record.faults.front().started) {
+               ended_at(request.attempts.front()) + std::chrono::seconds(1) <
+                   record.faults.front().started) {
       chapter.suggestions.emplace_back(
           "It was accepted before the first fault and never read, so check that `client.read` "
           "returns all rows, for example with --faults none.");

@@ -390,8 +390,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "system loses that value, or `client.cas` sends {to} in a field that it ignores.";
   }
   if (verdict.checker == "deleted" && ignores_deletes(report.operations)) {
-    return "No delete ever removed a value. Either the system ignores them, or `client.delete` has "
-           "a wrong method or path.";
+    return "No delete ever removed a value that had been read. Either the system ignores them, or "
+           "`client.delete` has a wrong method or path.";
   }
   if (report.record->plan.workload == "bank" &&
       (is_about_reads || verdict.checker == "transfers") && are_reads_constant(report.operations)) {
@@ -403,9 +403,9 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "give them one database; otherwise check how they find each other.";
   }
   if (verdict.checker == "linearizable" && accepts_every_cas(report.operations)) {
-    return "No compare-and-set was ever declined. Either the system ignores the condition, or its "
-           "refusals look like successes. Over HTTP, name the field that shows success in "
-           "`client.cas_answer`.";
+    return "No compare-and-set was ever declined. Either the system ignores the condition, "
+           "`client.cas` sends {from} in a field that it does not know, or its refusals look like "
+           "successes. Over HTTP, name the field that shows success in `client.cas_answer`.";
   }
   const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
   if (verdict.checker == "counter" && broken != nullptr && !broken->findings.empty()) {

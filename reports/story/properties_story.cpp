@@ -103,7 +103,8 @@ void explain_counter_drift(const Finding& finding, const Report& report, Chapter
   const Operation &right = *drift->last_right, &wrong = *drift->first_wrong;
   chapter.headline = "A counter does not match its adds";
   chapter.steps.emplace_back(fmt::format(
-      "The last read from {} that matched the adds showed {} at {}. The next {}showed {} at {}.",
+      "The last read from {} that the adds, with those in flight, could explain showed {} at {}. "
+      "The next {}showed {} at {}.",
       right.node, value_words(right.output), seconds(right.invoke_time),
       right.output == wrong.output ? "still " : "", value_words(wrong.output),
       seconds(wrong.invoke_time)));
