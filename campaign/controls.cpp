@@ -435,7 +435,7 @@ std::vector<Trial> ControlRuns::review_hidden_bugs(Trial& trial) {
   if (!runs.empty() || cancellation_.is_requested()) return runs;
   return apply_result(masked_losses_.check(trial, plain, links_between_services(manifest, record),
                                            checked_controls(runner_, trial, cancellation_,
-                                                            "unknown outcomes may hide losses")),
+                                                            "this run may hide losses")),
                       trial);
 }
 

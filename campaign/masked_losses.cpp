@@ -12,6 +12,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/quoted_integer.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/transfers.hpp"
 #include "experiment/suspicion.hpp"
 #include "reports/words.hpp"
 #include "workloads/parts.hpp"
@@ -28,6 +29,7 @@ constexpr std::string_view no_faults_kind = "without faults";
 constexpr std::string_view lost_replies_kind = "with only lost replies";
 constexpr std::string_view reply_bursts_kind = "with short bursts of lost replies";
 constexpr std::string_view one_way_kind = "with lost replies to one-way transfers";
+constexpr std::string_view funded_kind = "with a few transfers that all have funds";
 constexpr std::string_view late_dequeues_kind = "that dequeues only after healing";
 
 struct LossControl {
@@ -156,6 +158,45 @@ bool MaskedLossControls::take_turn(const std::string& workload, std::string_view
 
 ControlResult MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
                                         const Value::List& links, const MakeControlRun& make) {
+  ControlResult result = check_funded_transfers(trial, plain, make);
+  return result.reason.empty() ? check_unknown_outcomes(trial, plain, links, make) : result;
+}
+
+ControlResult MaskedLossControls::check_funded_transfers(const Trial& trial, RunPlan plan,
+                                                         const MakeControlRun& make) {
+  constexpr const char* transfers = TransfersChecker::verdict_name;
+  if (plan.workload != "bank" || !plan.workload_options.boolean("check_transfers", false) ||
+      trial.result.validity != Validity::valid ||
+      std::ranges::count(trial.result.verdicts, transfers, &Verdict::checker) > 0 ||
+      !take_turn(plan.workload, funded_kind, 1)) {
+    return {};
+  }
+  plan.duration = std::min(plan.duration, short_control_length);
+  plan.keep_last = {};
+  plan.fault_script.clear();
+  Trial run = make(with_one_way_transfers(std::move(plan)), funded_kind);
+  const auto reason = [&](const std::string& outcome) {
+    return fmt::format("lost transfers could not be checked, and a control run {} {}{}",
+                       funded_kind, outcome, pointer_to_control(trial, run));
+  };
+  if (run.result.validity == Validity::invalid) {
+    const Finding finding = run.result.findings.front();
+    // A bank may ignore transfers of 1 on purpose.
+    const bool is_confirmed = finding.check != transfers;
+    return {reason(fmt::format("showed `{}`", shown(finding.name()))),
+            std::string(checks::activity), std::move(run), is_confirmed};
+  }
+  if (const std::string why = why_unfinished(run); !why.empty()) {
+    return {reason("did not finish: " + why), std::string(checks::activity)};
+  }
+  const Verdict* const suspicion = suspicion_in(run.result.verdicts);
+  if (suspicion == nullptr || suspicion->checker != transfers) return {};
+  return {reason("points to a bug: " + suspicion->reasons.front()), std::string(checks::activity)};
+}
+
+ControlResult MaskedLossControls::check_unknown_outcomes(const Trial& trial, const RunPlan& plain,
+                                                         const Value::List& links,
+                                                         const MakeControlRun& make) {
   const RunPlan& plan = trial.run.record.plan;
   if (trial.run.record.faults.empty()) {  // it serves as that control run itself
     take_turn(plan.workload, no_faults_kind, 1);

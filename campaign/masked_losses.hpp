@@ -1,5 +1,6 @@
 // Control runs for a run without a finding. In a counter, a bank or a queue, every update with an
 // unknown outcome can make up for a lost one, and faults cause hundreds. These runs have few.
+// A bank that never declines can also hide lost transfers among those that lacked funds.
 #pragma once
 
 #include <map>
@@ -22,6 +23,12 @@ class MaskedLossControls {
                       const MakeControlRun& make);
 
  private:
+  // Makes a control run in which every transfer has funds, if the run could not check its own.
+  ControlResult check_funded_transfers(const Trial& trial, RunPlan plan,
+                                       const MakeControlRun& make);
+  // The part of `check` for updates with unknown outcomes.
+  ControlResult check_unknown_outcomes(const Trial& trial, const RunPlan& plain,
+                                       const Value::List& links, const MakeControlRun& make);
   // Counts a run of this kind, and returns whether it is one of the first `max_runs`.
   bool take_turn(const std::string& workload, std::string_view kind, int max_runs);
 

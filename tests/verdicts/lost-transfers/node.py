@@ -19,8 +19,9 @@ def route(method, path, _):
         source, target, amount = map(int, path.split("/")[1:])
         source, target = (0 if mode == "no-from" else source), (0 if mode == "no-to" else target)
         if balances[source] < amount:
-            return (200 if mode == "silent" else 422 if mode == "loses" else 402), None
-        if next(transfers) == 3 and mode == "loses":
+            return (200 if mode.startswith("silent") else 422 if mode == "loses" else 402), None
+        number = next(transfers)
+        if (number == 3 and mode == "loses") or (number % 10 == 0 and mode == "silent-and-lossy"):
             return 200, None
         balances[source] -= amount
         balances[target] += amount

@@ -1,0 +1,1 @@
+../../lost-transfers/node.py

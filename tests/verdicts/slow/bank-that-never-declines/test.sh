@@ -1,0 +1,6 @@
+# shellcheck shell=bash
+# Lost transfers hide among those that a bank ignores for lack of funds, but not in a control run.
+require python3
+run=(faultrig run ./target.toml --faults none --rate 200 --clients 3 --seed 1 --duration 2s)
+expect_exit 2 "${run[@]}" --set target.mode=silent-and-lossy --set workload.within_ms=1000
+expect_output 'a control run with a few transfers that all have funds points to a bug'
