@@ -240,9 +240,12 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
       break;
     }
     if (is_reversed) {
-      add_doubt(verdict, {},
-                "the final balances fit the transfers only if each has moved its money the other "
-                "way; either the bank or the request has swapped `from` and `to`");
+      add_doubt(
+          verdict, {},
+          fmt::format(
+              "the final balances fit the transfers only if each has moved its money the other "
+              "way; either the bank or the request has swapped `from` and `to`{}",
+              ledger.is_reversed(read->output) ? "" : ", or some transfers were lost"));
       break;
     }
     verdict.validity = Validity::invalid;

@@ -364,8 +364,10 @@ std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time
     }
     if (report.last_seen + (may_be_slow ? abort_window : report_window) < at) return false;
     // A logger has printed this exception, and the program went on to log more.
+    const bool was_survived =
+        std::ranges::count(reports, report.message, &CrashReport::message) > 1;
     if (report.follows_log_message && report.last_line < scanner_.lines() && !is_signal &&
-        !is_programming_error(report)) {
+        (was_survived || !is_programming_error(report))) {
       return false;
     }
     if (!is_signal && was_caught_in_main(report)) return false;

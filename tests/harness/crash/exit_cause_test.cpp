@@ -250,6 +250,9 @@ TEST(ExitCause, a_logged_exception_does_not_make_a_later_exit_a_crash) {
   EXPECT_FALSE(is_crash("TimeoutError: timed out", "lost the lease, exiting\n"));
   EXPECT_TRUE(is_crash("TimeoutError: timed out", ""));
   EXPECT_TRUE(is_crash("KeyError: 5", "exiting\n"));
+  const std::string again = "ERROR poll failed\n" + python_uncaught("KeyError: 5");
+  EXPECT_FALSE(is_crash("KeyError: 5", again + "max requests reached\n"));
+  EXPECT_TRUE(is_crash("KeyError: 5", again));
 }
 
 TEST(ExitCause, a_bug_that_is_logged_just_before_a_failing_exit_is_a_crash) {
