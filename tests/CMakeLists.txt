@@ -261,13 +261,17 @@ set(probe_output ${PROJECT_BINARY_DIR}/probes)
 file(MAKE_DIRECTORY ${probe_output})
 # faultrig_cpp_probe(NAME [header...]): builds NAME.cpp dynamically, statically, with ASan and with TSan.
 function(faultrig_cpp_probe source)
+  set(compiler ${CMAKE_CXX_COMPILER})
+  if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
+    set(compiler g++)  # clang's ASan leaves too few registers for the assembly of trapped.cpp
+  endif()
   foreach(kind IN ITEMS "" _static _asan _tsan)
     set(flags_static -static)
     set(flags_asan -fsanitize=address,undefined)
     set(flags_tsan -fsanitize=thread)
     set(name ${source}${kind})
     add_custom_command(OUTPUT ${probe_output}/${name}
-      COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O1 ${flags${kind}} -o ${probe_output}/${name}
+      COMMAND ${compiler} -std=c++20 -O1 ${flags${kind}} -o ${probe_output}/${name}
               ${probe_folder}/${source}.cpp -pthread
       DEPENDS ${probe_folder}/${source}.cpp ${ARGN} VERBATIM)
     list(APPEND probes ${probe_output}/${name})
