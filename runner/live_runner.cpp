@@ -56,6 +56,7 @@
 #include "runner/service_mistakes.hpp"
 #include "runner/service_startup.hpp"
 #include "runner/transcript_writer.hpp"
+#include "runner/unlinked_nodes.hpp"
 #include "runner/unread_count.hpp"
 
 namespace faultrig {
@@ -184,6 +185,7 @@ class LiveRunner final : public InProcessRunner {
     if (run.judgement.validity == Validity::invalid && has_user_setup(plan, experiment.manifest)) {
       doubt_idle_workers(run, experiment.manifest);
       doubt_service_mistakes(run, experiment.manifest);
+      doubt_unlinked_nodes(run, experiment.manifest);
       doubt_unread_count(run);
       doubt_list_mistakes(run);
     }

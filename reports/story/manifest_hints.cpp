@@ -324,6 +324,11 @@ bool ignores_deletes(std::span<const Operation> operations) {
 
 }  // namespace
 
+bool shows_separate_nodes(std::span<const Operation> operations, std::string_view workload) {
+  if (workload == "bank") return are_banks_separate(operations);
+  return workload == "counter" ? are_counters_separate(operations) : are_nodes_separate(operations);
+}
+
 std::string possible_template_mistake(const Report& report, const Verdict& verdict) {
   if (verdict.validity != Validity::invalid || report.record == nullptr ||
       report.record->simulation || !report.record->plan.has_own_manifest()) {
