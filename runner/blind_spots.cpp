@@ -12,6 +12,7 @@
 #include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
+#include "harness/crash/crash.hpp"
 #include "harness/run/service.hpp"
 #include "reports/words.hpp"
 #include "runner/balance_jumps.hpp"
@@ -134,6 +135,57 @@ void doubt_unreadable_values(JudgedRun& run) {
                   printable(example->error.value_or(""))));
 }
 
+// Some servers respond with an error if a key is missing, which counts as a failed read. If a key
+// that has been written gets the same error, and only an update ends that, its value seems lost.
+void doubt_errors_of_missing_keys(JudgedRun& run) {
+  struct Key {
+    bool may_be_written = false;
+    std::int64_t written_at = Operation::never;
+    std::int64_t updated_at = 0;  // when the updates that have begun so far have ended
+    std::int64_t recovered_at = Operation::never;  // when a read then had a value after all
+    bool seems_missing = false;  // to its last read, unless an update overlapped or followed
+  };
+  std::map<Value, Key> keys;
+  std::set<std::string> errors_of_new_keys;
+  const Operation* example = nullptr;
+  for (const Operation& one : run.history.operations()) {
+    Key& key = keys[one.key.value_or(Value())];
+    const std::string error = one.error.value_or("");
+    const int status = http_status_in(error);
+    if (one.f != "read") {
+      if (one.outcome == Outcome::ok) key.written_at = std::min(key.written_at, one.completed_at);
+      if (one.outcome == Outcome::fail) continue;
+      if (key.recovered_at < one.invoked_at) return;  // the error passed without an update
+      key.recovered_at = Operation::never;
+      key.may_be_written = true;
+      key.seems_missing = false;
+      key.updated_at = std::max(key.updated_at, one.completed_at);
+    } else if (one.outcome == Outcome::ok) {
+      if (one.output.is_nil()) return;  // the server has another way to say so
+      if (std::exchange(key.seems_missing, false)) key.recovered_at = one.completed_at;
+    } else if (status == 0 || status == 429 || status > 500) {
+      continue;
+    } else if (!key.may_be_written) {
+      errors_of_new_keys.insert(crash_identity(error));
+    } else if (key.written_at < one.invoked_at &&
+               errors_of_new_keys.contains(crash_identity(error))) {
+      key.seems_missing = key.updated_at < one.invoked_at;
+      if (example == nullptr) example = &one;
+    }
+  }
+  const auto has_recovered = [](const auto& key) {
+    return key.second.recovered_at != Operation::never;
+  };
+  if (example == nullptr || std::ranges::any_of(keys, has_recovered)) return;
+  doubt_activity(run,
+                 fmt::format("a value seems to be lost: key {} had been written, but at {} it "
+                             "got the error that keys get before their first write ({}); if that "
+                             "means a missing key, have the server send status 404",
+                             printable(example->key.value_or(Value()).to_string()),
+                             seconds(example->invoke_time),
+                             printable(error_for_users(example->error.value_or("")))));
+}
+
 void note_watch_of_queue(JudgedRun& run) {
   const auto verdict = std::ranges::find(run.judgement.verdicts, "total-queue", &Verdict::checker);
   const auto operations = run.history.operations();
@@ -178,7 +230,10 @@ void warn_of_blind_spots(JudgedRun& run) {
   if (run.judgement.validity != Validity::valid || !plan.has_own_manifest()) return;
   warn_of_idle_nodes(run);
   note_watch_of_queue(run);
-  if (plan.workload == "register") return doubt_unreadable_values(run);
+  if (plan.workload == "register") {
+    doubt_errors_of_missing_keys(run);
+    return doubt_unreadable_values(run);
+  }
   if (plan.workload == "unique_ids") return doubt_composite_ids(run);
   std::string warning = plan.workload == "bank"      ? blind_spot_of_bank(run)
                         : plan.workload == "counter" ? blind_spot_of_counter(run)

@@ -424,8 +424,8 @@ class HttpConversation final : public ProtocolSession {
     }
     if (type == "read" && may_find_nothing(type) && has_only_key(text)) return {};
     if (type == "dequeue" && value == Value(false)) return {};  // as PHP fetches no row
-    if (may_find_nothing(type) && path_meets_empty_value(value, path) && !reports_failure(text))
-      return {};
+    const bool is_absent = path_meets_empty_value(value, path) || reports_no_value(text);
+    if (may_find_nothing(type) && is_absent && !reports_failure(text)) return {};
     throw ProtocolError(fmt::format("expected field `{}` in {}", path, shown_body(text)));
   }
 

@@ -278,7 +278,7 @@ bool is_empty_result(const Value& result) {
 }
 
 // Returns the marks of reads with a value, and those of most reads that preceded their key's first
-// update. Without the latter, nothing shows how the server says that it has no value.
+// update and any fault. Without the latter, nothing shows how the server says that it has no value.
 std::optional<std::set<std::string>> usual_marks_of_reads(const InvalidRun& run) {
   std::map<std::optional<Value>, std::int64_t> first_updates;
   for (const Operation& one : run.copy_of_operations()) {
@@ -288,12 +288,17 @@ std::optional<std::set<std::string>> usual_marks_of_reads(const InvalidRun& run)
   std::set<std::string> usual;
   std::map<std::string, int> early_marks;
   int early_reads = 0;
-  for (const SuccessResponse& response : run.responses().at("read")) {
+  const std::vector<SuccessResponse>& reads = run.responses().at("read");
+  const bool has_empty_read_before_faults = std::ranges::any_of(reads, [&](const auto& one) {
+    return run.precedes_faults(one) && is_empty_result(run.operation_of(one).output);
+  });
+  for (const SuccessResponse& response : reads) {
     const Operation& read = run.operation_of(response);
     const auto first = first_updates.find(read.key);
     if (!is_empty_result(read.output)) {
       usual.merge(marks_of(response.text));
     } else if (!response.text.empty() &&
+               (run.precedes_faults(response) || !has_empty_read_before_faults) &&
                (first == first_updates.end() || read.invoked_at < first->second)) {
       ++early_reads;
       for (const std::string& mark : marks_of(response.text)) ++early_marks[mark];

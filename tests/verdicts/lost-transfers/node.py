@@ -20,8 +20,9 @@ def route(method, path, _):
         source, target = (0 if mode == "no-from" else source), (0 if mode == "no-to" else target)
         if balances[source] < amount:
             return (200 if mode.startswith("silent") else 422 if mode == "loses" else 402), None
-        number = next(transfers)
-        if (number == 3 and mode == "loses") or (number % 10 == 0 and mode == "silent-and-lossy"):
+        if next(transfers) == 3 and mode == "loses":
+            return 200, None
+        if mode == "silent-and-lossy" and (target, amount) == (7, 1) and source < 3:
             return 200, None
         balances[source] -= amount
         balances[target] += amount
