@@ -18,7 +18,7 @@ bool is_metadata_name(const std::string& field) {
   const std::string name = strings::lower_case(field);
   return name == "ts" || name == "at" || name.ends_with("_at") || field.ends_with("At") ||
          strings::contains_any(name, {"created", "time", "date", "request", "trace", "correlation",
-                                      "elapsed", "duration", "meta"});
+                                      "elapsed", "duration", "latency", "took", "meta"});
 }
 
 // The fields of an object at any depth, by their paths as in `client.answer`.
@@ -28,7 +28,8 @@ struct IdFields {
 
   void add(const Value& object, const std::string& prefix) {
     for (const auto& [name, value] : object.as_map()) {
-      if (is_metadata_name(name)) {
+      // A fraction is a measurement, whatever its name.
+      if (is_metadata_name(name) || value.kind() == Value::Kind::real) {
         ++metadata;
       } else if (value.is_map()) {
         add(value, prefix + name + ".");

@@ -13,6 +13,7 @@ def route(_method, path, _body):
         os._exit(0)
     return 200, {
         "/repeats": {"data": {"invoiceNumber": number % 15}, "requestId": number},
+        "/measured": {"id": number % 15, "load": number + 0.5},
         "/unique": {"data": {"invoiceNumber": number}, "requestId": number},
         "/snowflake": {"node": 1, "time": number // 15, "sequence": number % 15},
         "/recycles": os.urandom(16).hex(),
