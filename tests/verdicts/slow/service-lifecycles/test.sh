@@ -12,8 +12,8 @@ run 2 unset
 expect_output 'check its .environment.'
 run 2 unset-later
 expect_output 'check its .environment.'
-run 2 poisoned
-expect_output 'after it logged .ValueError'
+run 1 poisoned
+expect_output 'a control run with only the kills of sidecar.*sidecar crashed: ValueError'
 run 2 standby
 expect_output 'no work is missing'
 run 2 one-broken
