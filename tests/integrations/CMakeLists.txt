@@ -21,3 +21,6 @@ endif()
 add_test(NAME suites.bundled_targets COMMAND $<TARGET_FILE:faultrig_program> suite ${PROJECT_SOURCE_DIR}/targets/suite.toml
          --results ${PROJECT_BINARY_DIR}/suites/bundled)
 set_tests_properties(suites.bundled_targets PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
+if(FAULTRIG_SANITIZER)  # a simulation takes about 25 times as long under TSan
+  set_tests_properties(suites.bundled_targets PROPERTIES TIMEOUT 10800)
+endif()
