@@ -4,8 +4,15 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   set(image_folder ${PROJECT_SOURCE_DIR}/live/clock/image)
   file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/clock)
   set(image ${PROJECT_BINARY_DIR}/clock/image.so)
+  set(image_optimization -O2)
+  if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
+    set(image_optimization -Os)  # clang's -O2 code does not fit before ImageLayout::functions
+  endif()
+  # A thread that is cancelled in a wait unwinds through the image. Without unwind tables, which clang omits from
+  # freestanding code, its destructors would not run.
   add_custom_command(OUTPUT ${image}
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC -ffreestanding
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 ${image_optimization} -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC
+            -ffreestanding -fasynchronous-unwind-tables
             -fno-builtin -fno-jump-tables -fno-exceptions -fno-rtti -fwrapv -fvisibility=hidden -fno-stack-protector
             -mgeneral-regs-only -fcf-protection=none -MD -MF ${image}.d -MT ${image}
             -c -o ${image}.o ${image_folder}/image.cpp

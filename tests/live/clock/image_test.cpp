@@ -15,7 +15,7 @@ class ClockImage : public testing::Test {
  protected:
   ClockImage() {
     if (clock_image().empty()) return;
-    std::copy(clock_image().begin(), clock_image().end(), memory_);
+    clock_image().copy(memory_, sizeof memory_);
     image_ = read_elf_image(memory_);
   }
   void SetUp() override {
