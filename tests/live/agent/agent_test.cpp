@@ -175,7 +175,7 @@ constexpr const char* watch = "while :; do date +%s.%N; sleep 0.02; done";
 double last_number(const std::string& lines) {
   const std::size_t end = lines.find_last_of('\n');
   const std::size_t before = end == std::string::npos ? end : lines.find_last_of('\n', end - 1);
-  return end == std::string::npos ? 0 : std::atof(lines.c_str() + before + 1);
+  return end == std::string::npos ? 0 : std::atof(lines.c_str() + (before + 1));
 }
 
 // Whether the programs of the node come to see their clock so far from ours, in seconds.
