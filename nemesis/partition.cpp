@@ -37,7 +37,9 @@ Partition two_sides(const PartitionScene& scene, const Names& side) {
 // A non-empty proper subset of random size, where there is one.
 Names some_of(const Names& names, Random& random) {
   if (names.size() < 2) return names;
-  return first(shuffled(names, random), 1 + random.below(names.size() - 1));
+  // Drawn first, because compilers evaluate arguments in different orders.
+  const std::size_t count = 1 + random.below(names.size() - 1);
+  return first(shuffled(names, random), count);
 }
 
 Partition leader_alone(const PartitionScene& scene, Random& random) {
