@@ -4,17 +4,21 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/possible_anomaly.hpp"
 #include "checkers/strings.hpp"
+#include "harness/run/setup_check.hpp"
 #include "reports/story/manifest_hints.hpp"
 
 namespace faultrig {
 namespace {
 
-bool links_its_nodes(const TargetManifest& manifest) {
+// Whether the manifest is written for several nodes. To generate distinct IDs, they need not know
+// each other, but only their own names.
+bool describes_cluster(const TargetManifest& manifest, std::string_view workload) {
   std::vector<std::string> texts = manifest.command;
   const auto add = [&](const std::vector<std::string>& words) {
     texts.insert(texts.end(), words.begin(), words.end());
@@ -23,29 +27,39 @@ bool links_its_nodes(const TargetManifest& manifest) {
   for (const NodeCommand& process : manifest.processes) add(process.command);
   for (const auto& [name, value] : manifest.environment) texts.push_back(value);
   for (const NodeFile& file : manifest.files) texts.push_back(file.text);
-  return !manifest.bootstrap.empty() || std::ranges::any_of(texts, [](const std::string& text) {
-    return strings::contains_any(text, {"{nodes", "{peers", "{others", "{address:"});
+  return !manifest.bootstrap.empty() || std::ranges::any_of(texts, [&](const std::string& text) {
+    return strings::contains_any(text, {"{nodes", "{peers", "{others", "{address:"}) ||
+           (workload == "unique_ids" && strings::contains_any(text, {"{node}", "{id}"}));
   });
 }
 
 }  // namespace
+
+bool may_be_single_server(const RunPlan& plan, const TargetManifest& manifest) {
+  const TargetManifest any_size;
+  return has_user_setup(plan, manifest) && manifest.services.empty() &&
+         manifest.fewest_nodes == any_size.fewest_nodes &&
+         manifest.most_nodes == any_size.most_nodes && !describes_cluster(manifest, plan.workload);
+}
 
 void doubt_unlinked_nodes(JudgedRun& run, const TargetManifest& manifest) {
   const RunPlan& plan = run.record.plan;
   const auto is_crash = [](const Verdict& verdict) {
     return verdict.checker == checks::crashes && verdict.validity == Validity::invalid;
   };
-  if (run.judgement.validity != Validity::invalid || plan.is_given(&RunPlan::nodes) ||
-      manifest.fewest_nodes > 1 || !manifest.services.empty() || links_its_nodes(manifest) ||
+  // A plan that faultrig wrote states the default too, as for the runs of a search.
+  const bool has_chosen_size = plan.is_given(&RunPlan::nodes) && plan.nodes != RunPlan().nodes;
+  if (run.judgement.validity != Validity::invalid || has_chosen_size ||
+      !may_be_single_server(plan, manifest) ||
       std::ranges::any_of(run.judgement.verdicts, is_crash) ||
       !shows_separate_nodes(run.history.operations(), plan.workload)) {
     return;
   }
   downgrade_anomalies(
       fmt::format(
-          "the {} nodes seem to be separate servers: none returned what was written through "
+          "the {} nodes seem to be separate servers: none showed the effect of a request to "
           "another, and the manifest does not tell them about each other. For a single "
-          "server, set `nodes = 1` in the manifest; for a cluster, state its size",
+          "server, set `nodes = 1` in the manifest; for a cluster, state its size there",
           plan.nodes),
       run.judgement, UnknownCause::undecided);
 }

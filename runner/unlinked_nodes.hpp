@@ -7,6 +7,9 @@
 
 namespace faultrig {
 
+// Returns whether the user's manifest neither states a size nor tells the nodes about each other.
+bool may_be_single_server(const RunPlan& plan, const TargetManifest& manifest);
+
 // Makes an invalid run unknown if nobody chose the number of nodes, the manifest does not tell them
 // about each other, and none ever showed another's updates.
 void doubt_unlinked_nodes(JudgedRun& run, const TargetManifest& manifest);

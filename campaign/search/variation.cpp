@@ -16,6 +16,7 @@
 #include "nemesis/fault.hpp"
 #include "nemesis/long_faults.hpp"
 #include "runner/backend.hpp"
+#include "runner/unlinked_nodes.hpp"
 
 namespace faultrig {
 namespace {
@@ -371,6 +372,8 @@ void PlanVariation::set_nodes(RunPlan& plan, int nodes) const {
   if (!is_unspecified(&RunPlan::nodes) || default_.machines.machines ||
       !asked_.fault_script.empty())
     return;
+  // A size that the search chose would pass for the user's claim that this is a cluster.
+  if (may_be_single_server(default_.plan, default_.manifest)) return;
   try_change(plan, [&](RunPlan& changed) {
     changed.nodes = nodes;
     changed.given.emplace_back(&RunPlan::nodes);

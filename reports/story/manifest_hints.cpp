@@ -241,17 +241,27 @@ bool ignores_owners(const Report& report) {
   return double_grants >= min_double_grants;
 }
 
-// Whether a third of all tokens had already been granted by another node.
+// Whether a third of all tokens or IDs had already been granted by another node.
 bool do_nodes_repeat_tokens(std::span<const Operation> operations) {
   std::map<std::pair<std::optional<Value>, Value>, std::string> first_nodes;
   int grants = 0, repeats = 0;
   for (const Operation& one : operations) {
-    if (one.f != "acquire" || one.outcome != Outcome::ok) continue;
+    if ((one.f != "acquire" && one.f != "generate") || one.outcome != Outcome::ok) continue;
     ++grants;
     if (first_nodes.try_emplace({one.key, one.output}, one.node).first->second != one.node)
       ++repeats;
   }
   return repeats >= min_reads && 3 * repeats >= grants;
+}
+
+// Whether the nodes repeat each other's IDs, but never their own.
+bool are_id_sequences_separate(std::span<const Operation> operations) {
+  std::map<std::string, std::set<Value>> ids;
+  const auto is_own_repeat = [&ids](const Operation& one) {
+    return one.f == "generate" && one.outcome == Outcome::ok &&
+           !ids[one.node].insert(one.output).second;
+  };
+  return std::ranges::none_of(operations, is_own_repeat) && do_nodes_repeat_tokens(operations);
 }
 
 bool is_query_broken_without_faults(const RunRecord& record) {
@@ -326,6 +336,8 @@ bool ignores_deletes(std::span<const Operation> operations) {
 
 bool shows_separate_nodes(std::span<const Operation> operations, std::string_view workload) {
   if (workload == "bank") return are_banks_separate(operations);
+  if (workload == "lock") return do_nodes_repeat_tokens(operations);
+  if (workload == "unique_ids") return are_id_sequences_separate(operations);
   return workload == "counter" ? are_counters_separate(operations) : are_nodes_separate(operations);
 }
 
@@ -449,6 +461,10 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "send the owner in a field that the server ignores.";
   }
   if (verdict.checker != "unique-ids") return "";
+  if (are_id_sequences_separate(report.operations)) {
+    return "Different nodes keep generating the same IDs. If they are separate servers, set "
+           "`nodes = 1` or give them one database.";
+  }
   std::set<Value> ids;
   for (const Operation& operation : report.operations) {
     if (operation.outcome == Outcome::ok) ids.insert(operation.output);

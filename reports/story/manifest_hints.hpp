@@ -15,6 +15,7 @@ namespace faultrig {
 std::string possible_template_mistake(const Report& report, const Verdict& verdict);
 
 // Returns whether several nodes returned data, but each only what was written through itself.
+// For locks and IDs, it returns whether the nodes keep repeating each other's numbers.
 bool shows_separate_nodes(std::span<const Operation> operations, std::string_view workload);
 
 }  // namespace faultrig
