@@ -23,7 +23,7 @@ constexpr std::chrono::milliseconds max_length_without_outages = std::chrono::mi
 
 // Whether the node runs the user's own code, and ended by itself with a status that is not allowed.
 bool ended_with_error(const NodeRecord& node, const TargetManifest& manifest) {
-  const Service* const service = find_service(manifest, node.service);
+  const Service* const service = service_of_node(manifest, node.name);
   if (service == nullptr || !service->recipe.empty()) return false;
   return std::ranges::any_of(node.deaths, [&](const std::string& death) {
     const std::optional<ExitStatus> status = parse_exit_status(death);
@@ -59,7 +59,7 @@ ControlResult ServiceExitControls::check(const Trial& trial, const RunPlan& plai
   for (const NodeRecord& node : record.nodes) {
     if (!ended_with_error(node, manifest)) continue;
     nodes.push_back(node.name);
-    services.emplace(record.plan.workload, node.service);
+    services.emplace(record.plan.workload, service_of_node(manifest, node.name)->name);
   }
   const RunPlan plan = without_outages(plain, record, nodes);
   if (nodes.empty() || plan.fault_script.size() == record.faults.size()) return {};

@@ -59,7 +59,7 @@ void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest) {
   const bool has_backlog = has_untouched_backlog(run);
   if (!has_backlog && !shows_no_update(run)) return;
   for (const NodeRecord& node : run.record.nodes) {
-    const Service* const service = find_service(manifest, node.service);
+    const Service* const service = service_of_node(manifest, node.name);
     if (service == nullptr || !is_background_worker(manifest, *service)) continue;
     const std::string log =
         node.log_tail.empty() ? "is empty" : "ends with: " + printable(node.log_tail.back());

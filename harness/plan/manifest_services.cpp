@@ -396,6 +396,13 @@ std::vector<std::string> service_links(const TargetManifest& manifest) {
   return links;
 }
 
+const Service* service_of_node(const TargetManifest& manifest, const std::string& node) {
+  const auto found = std::ranges::find_if(manifest.services, [&](const Service& service) {
+    return std::ranges::count(replica_names(service), node) > 0;
+  });
+  return found == manifest.services.end() ? nullptr : &*found;
+}
+
 bool is_background_worker(const TargetManifest& manifest, const Service& service) {
   const auto uses_it = [&](const Service& other) {
     return std::ranges::count(other.depends_on, service.name) > 0;

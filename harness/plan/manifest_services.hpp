@@ -36,6 +36,8 @@ void load_recipes(TargetManifest& manifest,
 
 // Returns nullptr if there is no such service.
 const Service* find_service(const TargetManifest& manifest, const std::string& name);
+// Returns the service of which the node is a replica, or nullptr.
+const Service* service_of_node(const TargetManifest& manifest, const std::string& node);
 // Like `find_service`, but throws UsageError at `place` if there is no such service.
 const Service& named_service(const TargetManifest& manifest, const std::string& name,
                              const SourcePlace& place);

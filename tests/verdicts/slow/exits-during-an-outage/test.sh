@@ -14,3 +14,9 @@ expect_exit 0 faultrig run --plan plan.toml --set target.mode=dies-when-disconne
 expect_output 'a service exited during the faults, so next is a control run without faults'
 expect_exit 0 faultrig run --plan plan.toml --set target.mode=correct
 expect_no_output 'control run'
+
+# The control run does not depend on the clients' server using the worker's dependency.
+sed '0,/^depends_on/{/^depends_on/d}; s/^workloads.*/&\nask = ["api"]/' applications/jobs.toml >applications/apart.toml
+sed -i s/jobs.toml/apart.toml/ plan.toml
+expect_exit 1 faultrig run --plan plan.toml --set target.mode=fails-once
+expect_output 'a control run without faults showed .crashes'
