@@ -225,6 +225,27 @@ void warn_of_idle_nodes(JudgedRun& run) {
 
 }  // namespace
 
+void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients) {
+  const RunPlan& plan = run.record.plan;
+  if (run.judgement.validity != Validity::valid || clients.marked_rows.empty() ||
+      (plan.workload != "exactly_once" && plan.workload != "set")) {
+    return;
+  }
+  std::map<Value, int> failed_attempts;  // has every element that a client sent
+  for (const Operation& one : run.history.operations()) {
+    if (one.f == "add") failed_attempts[one.input] += one.outcome == Outcome::ok ? 0 : 1;
+  }
+  for (const auto& [element, row] : clients.marked_rows) {
+    const auto attempts = failed_attempts.find(element);
+    if (attempts == failed_attempts.end() || attempts->second-- > 0) continue;
+    return doubt_activity(
+        run, fmt::format("request {} has more than one row, and {} may be a duplicate or a failed "
+                         "attempt; if such rows are attempts, have `client.read` leave them out",
+                         printable(element.to_string()),
+                         printable(clients.secrets.masked(row.to_string()), 200)));
+  }
+}
+
 void warn_of_blind_spots(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
   if (run.judgement.validity != Validity::valid || !plan.has_own_manifest()) return;

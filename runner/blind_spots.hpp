@@ -2,6 +2,7 @@
 #pragma once
 
 #include "experiment/checked_run.hpp"
+#include "live/clients/client_run.hpp"
 
 namespace faultrig {
 
@@ -9,5 +10,9 @@ namespace faultrig {
 // some kind of anomaly. A queue that lacks several elements although it had no faults becomes
 // unknown instead, and so do IDs that differ only in a timestamp.
 void warn_of_blind_spots(JudgedRun& run);
+
+// Makes a valid run unknown if the rows that its last list left out may be duplicates: some element
+// has more of them than it had attempts that did not succeed.
+void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients);
 
 }  // namespace faultrig

@@ -13,6 +13,7 @@
 #include "harness/client.hpp"
 #include "harness/errors.hpp"
 #include "harness/transcript.hpp"
+#include "live/clients/listed_rows.hpp"
 #include "live/clients/secrets.hpp"
 
 namespace faultrig::live {
@@ -70,6 +71,7 @@ struct ClientRun {
   std::string likely_cause;          // a hint to print if no server ever responds; may be empty
   bool lists_failed_work = false;    // in the latest list, some element has only a row that failed
   bool has_read_empty_list = false;  // some server has sent `[]`
+  std::vector<MarkedRow> marked_rows;  // those that were left out of the latest list
 
   // Returns whether a rejected handshake or login would now count as a configuration error, as it
   // does before the first fault.

@@ -189,10 +189,12 @@ class HttpConversation final : public ProtocolSession {
     std::vector<Value::List> pages;
     Value::List ids;
     std::set<std::string> visited;
+    std::vector<MarkedRow> marked_rows;
     const std::uint64_t version = templates_->pages->version();
     while (true) {
       HttpResponse answer = co_await fetch_value(node, request);
-      answer.body = without_failed_attempts(std::move(answer.body), templates_->answers.at("read"));
+      answer.body = without_failed_attempts(std::move(answer.body), templates_->answers.at("read"),
+                                            &marked_rows);
       const bool follows_empty_page = !pages.empty() && pages.back().empty();
       const bool is_past_end = answer.status == 400 || answer.status == 404 || answer.status == 416;
       // Some servers link to a next page whenever the last one is full.
@@ -215,7 +217,10 @@ class HttpConversation final : public ProtocolSession {
       if (follows_empty_page && (!is_empty || !has_next))
         templates_->pages->note_end_of_empty_pages();
       const bool is_last = !has_next || (is_empty && !templates_->pages->follows_empty_page());
-      if (is_last && pages.empty()) co_return body;
+      if (is_last && pages.empty()) {
+        settings_.run->marked_rows = std::move(marked_rows);
+        co_return body;
+      }
       pages.push_back(page->as_list());
       const Value::List page_ids = row_ids_in(answer.body, templates_->answers.at("read"));
       ids.insert(ids.end(), page_ids.begin(), page_ids.end());
@@ -223,6 +228,7 @@ class HttpConversation final : public ProtocolSession {
       pages_read_ = pages.size();
       co_await wire_.connect(address);
     }
+    settings_.run->marked_rows = std::move(marked_rows);
     const Value elements = templates_->pages->join(std::move(pages), version, ids);
     co_return workload_response(settings_.workload, "read", elements);
   }

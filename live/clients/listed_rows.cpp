@@ -79,6 +79,10 @@ bool marks_success(const Value::Field& field) {
          strings::is_among(strings::lower_case(field.second.as_string()), words);
 }
 
+bool has_certainly_failed(const Value& row) {
+  return row.is_map() && std::ranges::any_of(row.as_map(), marks_failed_attempt);
+}
+
 // Returns a test for the rows of this list. An uncertain mark counts only if some row lacks it.
 auto failed_attempt_test(const Value::List& rows) {
   const auto may_have_failed = [](const Value& row) {
@@ -86,28 +90,37 @@ auto failed_attempt_test(const Value::List& rows) {
            std::ranges::none_of(row.as_map(), marks_success);
   };
   return [=, do_rows_differ = !std::ranges::all_of(rows, may_have_failed)](const Value& row) {
-    return (row.is_map() && std::ranges::any_of(row.as_map(), marks_failed_attempt)) ||
-           (do_rows_differ && may_have_failed(row));
+    return has_certainly_failed(row) || (do_rows_differ && may_have_failed(row));
   };
 }
 
-void drop_failed_attempts(Value::List& rows, std::string_view field) {
+void drop_failed_attempts(Value::List& rows, std::string_view field,
+                          std::vector<MarkedRow>* uncertain) {
   const auto is_failed_attempt = failed_attempt_test(rows);
   std::set<std::optional<Value>> listed;
   for (const Value& row : rows) {
     if (!is_failed_attempt(row)) listed.insert(value_at_json_path(row, field));
   }
   std::erase_if(rows, [&](const Value& row) {
-    return is_failed_attempt(row) && !listed.insert(value_at_json_path(row, field)).second;
+    if (!is_failed_attempt(row)) return false;
+    const std::optional<Value> element = value_at_json_path(row, field);
+    if (listed.insert(element).second) return false;
+    if (uncertain != nullptr && element && !has_certainly_failed(row))
+      uncertain->push_back({unquoted_integer(*element), row});
+    return true;
   });
 }
 
 }  // namespace
 
-std::string without_failed_attempts(std::string body, std::string_view path) {
+std::string without_failed_attempts(std::string body, std::string_view path,
+                                    std::vector<MarkedRow>* uncertain) {
   if (!names_failed_attempt(body)) return body;
   try {
-    const Value all = parse_json(body), rest = with_edited_rows(all, path, drop_failed_attempts);
+    const Value all = parse_json(body);
+    const Value rest = with_edited_rows(all, path, [&](Value::List& rows, std::string_view field) {
+      drop_failed_attempts(rows, field, uncertain);
+    });
     return rest == all ? body : rest.to_string();
   } catch (const JsonError&) {
     return body;

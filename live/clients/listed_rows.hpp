@@ -4,14 +4,23 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "checkers/history/value.hpp"
 
 namespace faultrig::live {
 
+// A further row of an element, with a mark such as "paid": false. It may record a failed attempt,
+// or a second effect.
+struct MarkedRow {
+  Value element, row;
+};
+
 // Returns the body without the rows whose status says that they failed, where another row has the
-// same element. Such a row records an attempt, and not a second effect.
-std::string without_failed_attempts(std::string body, std::string_view path);
+// same element. Such a row records an attempt, and not a second effect. The rows for which that is
+// only a guess are also added to `uncertain`.
+std::string without_failed_attempts(std::string body, std::string_view path,
+                                    std::vector<MarkedRow>* uncertain = nullptr);
 
 // Returns whether a row of the list has a status that says that it failed.
 bool has_failed_row(const std::string& body, std::string_view path);

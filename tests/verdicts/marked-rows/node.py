@@ -8,7 +8,18 @@ mode, lock = sys.argv[1], threading.Lock()
 items, payments, balances = {}, [], [2] * 5
 
 
+def bill(element):
+    """Stores a row for each request. With "attempts", only those that fail have a mark."""
+    is_known = any(row["n"] == element and row["paid"] for row in payments)
+    fails = mode == "attempts" and element % 3 == 0 and all(row["n"] != element for row in payments)
+    if not is_known or mode == "invoices":
+        payments.append({"n": element, "paid": not is_known and not fails})
+    return 502 if fails else 200, {}
+
+
 def pay(element):
+    if mode in ("attempts", "invoices"):
+        return bill(element)
     statuses = [row["status"] for row in payments if row["n"] == element]
     fails = not statuses and element % 3 == 0
     if "paid" not in statuses or mode == "buggy":

@@ -7,6 +7,10 @@ payments=(-w exactly_once --set 'client.read=GET /payments' --set 'client.answer
   --set workload.within_ms=500)
 expect_exit 0 "${run[@]}" "${payments[@]}"
 expect_exit 1 "${run[@]}" "${payments[@]}" --set target.mode=buggy
+# An unpaid row is a failed attempt if a request failed. Otherwise it may be a second invoice.
+expect_exit 0 "${run[@]}" "${payments[@]}" --set target.mode=attempts
+expect_exit 2 "${run[@]}" "${payments[@]}" --set target.mode=invoices
+expect_output 'may be a duplicate or a failed attempt'
 
 bank=(-w bank --set 'client.read=GET /accounts' --set 'client.answer=*.balance'
   --set workload.total=10 --set workload.within_ms=500 --set workload.max_transfer=1)
