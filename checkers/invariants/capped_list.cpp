@@ -80,6 +80,39 @@ ListShape shape_of_list(const History& history, const Operation& last) {
   return has_moved ? ListShape::sliding : ListShape::fixed;
 }
 
+// Whether the list is a window over the newest elements whose length varies a little, as that of a
+// page with a limit in bytes or with a filter does. From the first time that elements leave, it
+// must keep about that length, and the oldest must always leave first.
+bool is_window_of_newest(const History& history) {
+  std::map<Value, std::size_t> first_seen;  // the number of the read
+  std::set<Value> shown;
+  std::int64_t previous_end = -1;
+  std::size_t reads = 0, full_length = 0, moves = 0;
+  bool has_kept_some = false;
+  for (const Operation& read : history.operations()) {
+    if (!is_list_read(read) || read.invoked_at < previous_end) continue;
+    previous_end = read.completed_at;
+    std::set<Value> page(read.output.as_list().begin(), read.output.as_list().end());
+    std::size_t newest_gone = 0, oldest_kept = ++reads;
+    for (const Value& element : page) {
+      const auto [seen, is_new] = first_seen.try_emplace(element, reads);
+      if (!is_new && !shown.contains(element)) return false;  // it came back
+      oldest_kept = std::min(oldest_kept, seen->second);
+    }
+    for (const Value& element : shown) {
+      if (!page.contains(element)) newest_gone = std::max(newest_gone, first_seen.at(element));
+    }
+    if (newest_gone > oldest_kept) return false;
+    if (newest_gone > 0 && moves++ == 0) full_length = std::max(page.size(), shown.size());
+    has_kept_some = has_kept_some || (newest_gone > 0 && oldest_kept < reads);
+    if (moves > 0 && (5 * page.size() < 4 * full_length || 10 * page.size() > 11 * full_length))
+      return false;
+    shown = std::move(page);
+  }
+  // A store that forgets everything at each restart keeps none, but rarely has one length so often.
+  return moves >= (has_kept_some ? 2 : 4);
+}
+
 // Replicas that show different numbers of elements at the end have not all reached one cap.
 bool have_equal_lengths(const std::map<std::string, const Operation*>& reads) {
   const std::size_t length = reads.begin()->second->output.as_list().size();
@@ -128,13 +161,16 @@ std::string why_list_seems_capped(const History& history, const Operation& last_
   const bool has_stopped_at_page_size = shape == ListShape::fixed && !is_growing &&
                                         std::ranges::count(common_page_sizes, length) > 0 &&
                                         !stopped_at_outage(history, missing);
-  if (shape != ListShape::sliding && !has_stopped_at_page_size) return "";
+  const bool is_window =
+      shape == ListShape::uncapped && !missing.empty() && is_window_of_newest(history);
+  if (shape != ListShape::sliding && !has_stopped_at_page_size && !is_window) return "";
   return fmt::format(
-      "the last read lacks {}, but no read returned more than {}, so the list seems to have "
+      "the last read lacks {}, but {} {}, so the list seems to have "
       "pages{}; make `client.read` return the whole list, or set `workload.whole_reads = true` if "
       "it does",
-      count_of(missing.size(), "acknowledged request"), count_of(length, "element"),
-      has_stopped_at_page_size ? or_work_stopped : "");
+      count_of(missing.size(), "acknowledged request"),
+      is_window ? "new rows kept pushing the oldest out at about" : "no read returned more than",
+      count_of(length, "element"), has_stopped_at_page_size ? or_work_stopped : "");
 }
 
 bool is_unknown_for_page_size(const Verdict& verdict) {

@@ -47,6 +47,35 @@ TEST(ExactlyOnce, counts_the_effects_of_retried_requests) {
   EXPECT_EQ(verdict(false, 6, Value::list({"order-1"})), "unknown");
 }
 
+// Each read shows the elements from `first` to `last`, once that many have been acknowledged.
+std::string verdict_of_windows(const std::vector<std::pair<int, int>>& reads) {
+  std::vector<ApplicationStep> steps;
+  int added = 0;
+  Value::List shown;
+  for (const auto& [first, last] : reads) {
+    while (added < last) steps.push_back({0, "add", ++added});
+    shown.clear();
+    for (int element = first; element <= last; ++element) shown.emplace_back(element);
+    steps.push_back({0, "read", {}, shown});
+  }
+  steps.push_back({1, "read", "final", shown});
+  steps.push_back({9, "read", "final", shown});
+  return application_verdict(*make_exactly_once_checker({false, std::chrono::seconds(5)}), steps);
+}
+
+TEST(ExactlyOnce, a_page_of_the_newest_rows_may_vary_in_length) {
+  EXPECT_EQ(verdict_of_windows({{1, 70}, {21, 130}, {86, 190}, {151, 250}}), "unknown");
+  EXPECT_EQ(verdict_of_windows({{1, 20}, {81, 101}, {181, 199}, {281, 301}, {381, 400}}),
+            "unknown");
+}
+
+TEST(ExactlyOnce, a_list_that_loses_its_oldest_rows_now_and_then_is_not_a_page) {
+  EXPECT_EQ(verdict_of_windows({{1, 110}, {31, 130}}), "lost");
+  EXPECT_EQ(verdict_of_windows({{1, 110}, {31, 130}, {31, 200}, {111, 210}}), "lost");
+  EXPECT_EQ(verdict_of_windows({{1, 110}, {111, 215}, {216, 316}}), "lost");
+  EXPECT_EQ(verdict_of_windows({{1, 99}, {100, 200}, {201, 230}, {231, 330}, {331, 428}}), "lost");
+}
+
 // Requests 1 to 5 are acknowledged, and three final reads follow.
 std::string verdict_on_backlog(std::optional<Duration> within, const Value& second_shown,
                                int last_read, const Value& last_shown) {
