@@ -40,7 +40,7 @@ Verdict judge_invariants(const RunRecord& record) {
       verdict.why = {UnknownCause::untried_rule};
       // Wrong data can make a query fail, as when a subquery returns two rows.
       if (!was_cut_short(record) && record.saw_enough.empty() &&
-          std::ranges::any_of(verdict.reasons, is_failed_final_query)) {
+          std::ranges::any_of(verdict.reasons, is_failed_query)) {
         verdict.why = {UnknownCause::undecided, possible_anomaly};
       }
     }

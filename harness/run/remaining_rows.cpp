@@ -3,6 +3,8 @@
 #include <charconv>
 #include <string_view>
 
+#include "checkers/strings.hpp"
+
 namespace faultrig {
 
 std::size_t remaining_rows(const BrokenInvariant& broken) {
@@ -15,8 +17,8 @@ std::size_t remaining_rows(const BrokenInvariant& broken) {
   return rows;
 }
 
-bool is_failed_final_query(std::string_view reason) {
-  return reason.find(final_query_failure) != reason.npos;
+bool is_failed_query(std::string_view reason) {
+  return strings::contains_any(reason, {final_query_failure, query_failure_on_data});
 }
 
 }  // namespace faultrig

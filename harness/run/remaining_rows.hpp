@@ -13,7 +13,9 @@ std::size_t remaining_rows(const BrokenInvariant& broken);
 
 // In RulesRecord::not_judged, this stands between an invariant's name and why it has no result.
 inline constexpr std::string_view final_query_failure = "` could not be checked after healing: ";
+inline constexpr std::string_view query_failure_on_data =
+    "` could not always be checked, because the rows made its query fail: ";
 // Returns whether this entry is about a query that failed, or whose rows were still draining.
-bool is_failed_final_query(std::string_view reason);
+bool is_failed_query(std::string_view reason);
 
 }  // namespace faultrig

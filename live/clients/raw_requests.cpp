@@ -109,6 +109,11 @@ class RawSqlConversation final : public ProtocolSession {
                                    : error.is_conflict   ? ErrorCode::txn_conflict
                                                          : ErrorCode::abort,
                                    error.what());
+      if (body.find(must_be_query) != nullptr) {
+        Value::Map fields = answer.as_map();
+        fields.emplace_back("sqlstate", error.state);
+        answer = Value(std::move(fields));
+      }
     }
     if (!sent->empty()) {
       sent->back().answered = transcriber.now();

@@ -16,6 +16,7 @@
 #include "harness/node/message.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "harness/run/remaining_rows.hpp"
 #include "live/clients/drain_progress.hpp"
 #include "live/clients/filtered_tables.hpp"
 #include "live/clients/raw_requests.hpp"
@@ -47,6 +48,12 @@ bool has_background_worker(const TargetManifest& manifest) {
 bool names_missing_table(const std::string& error) {
   return (strings::contains(error, "relation ") && strings::contains(error, "does not exist")) ||
          (strings::contains(error, "Table ") && strings::contains(error, "doesn't exist"));
+}
+
+// The SQLSTATE classes of errors that the rows cause, such as a subquery that returns two of them,
+// or a division by zero.
+bool is_data_error(std::string_view sqlstate) {
+  return sqlstate.starts_with("21") || sqlstate.starts_with("22");
 }
 
 // In these workloads, `within_ms` is a time without a change, and it has a default.
@@ -168,6 +175,11 @@ class SqlInvariantWatch final : public RunObserver {
         rules.not_judged.push_back(
             fmt::format("{}:{}: invariant `{}` could not be checked after healing{}{}", place.file,
                         place.line, query.invariant.name, why.empty() ? "" : ": ", why));
+      } else if (!query.data_error.empty()) {
+        const SourcePlace& place = query.invariant.place;
+        rules.not_judged.push_back(fmt::format("{}:{}: invariant `{}{}{}", place.file, place.line,
+                                               query.invariant.name, query_failure_on_data,
+                                               query.data_error));
       }
     }
   }
@@ -182,7 +194,8 @@ class SqlInvariantWatch final : public RunObserver {
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
     std::string late_rejection = {};
-    DrainProgress drain = {};  // of an eventual one, after healing
+    std::string data_error = {};  // the first that hid the result of one that must always hold
+    DrainProgress drain = {};     // of an eventual one, after healing
     std::optional<Time> last_progress = {};
     std::string error = {};
     std::optional<BrokenInvariant> violation = {};
@@ -298,6 +311,10 @@ class SqlInvariantWatch final : public RunObserver {
     const bool is_rejected = code == ErrorCode::abort || code == ErrorCode::malformed_request;
     if (is_rejected && query.has_worked && query.late_rejections++ == 0) {
       query.late_rejection = query.error;
+    }
+    if (!query.invariant.is_eventual && query.has_worked && query.data_error.empty() &&
+        is_data_error(answer->string_or("sqlstate", ""))) {
+      query.data_error = query.error;
     }
     const bool may_come = has_worker_ && names_missing_table(query.error);
     if (!is_rejected || query.has_worked ||

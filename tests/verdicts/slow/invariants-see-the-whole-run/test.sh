@@ -34,6 +34,11 @@ check 254 15s "$worker
 typo = 'SELECT n FROM males'"
 expect_output 'ready.log'
 
+# A query that the rows make fail for a while has not been checked for that time.
+check 2 8s "[invariants]
+balance = 'SELECT 7 WHERE (SELECT at FROM first_write, generate_series(1, 2) WHERE uptime() - at BETWEEN 1 AND 4) < 0'"
+expect_output 'balance. could not always be checked.*more than one row'
+
 # Wrong data may be why a query fails, so a search must not pass over that.
 { cat base.toml && echo "[invariants]
 one_row = 'SELECT 7 WHERE (SELECT k FROM kv) < 0'"; } >target.toml
