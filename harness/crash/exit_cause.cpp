@@ -184,11 +184,38 @@ bool is_waiting_error(const CrashReport& report) {
          contains_any(text, {" lock", "Lock", "LOCK", "lease", "Lease", "in use"});
 }
 
-// A lock or a lease that a killed predecessor has left behind, and that may yet expire.
+// "FileLockException: PID 7" gives " file lock exception pid ".
+std::string spaced_words(std::string_view text) {
+  std::string words = " ";
+  bool follows_lower_case = false;
+  for (const unsigned char letter : text) {
+    const bool is_letter = std::isalpha(letter) != 0;
+    const bool ends_word = !is_letter || (follows_lower_case && std::isupper(letter) != 0);
+    if (ends_word && words.back() != ' ') words += ' ';
+    if (is_letter) words += static_cast<char>(std::tolower(letter));
+    follows_lower_case = std::islower(letter) != 0;
+  }
+  return words.back() == ' ' ? words : words + ' ';
+}
+
+// A lock, a lease or a PID file that a killed predecessor has left behind, and that may yet expire.
+// The words may be generous, because a node that never starts again fails the check of recovery.
 bool is_lock_error(const CrashReport& report) {
-  const std::string text = message_with_cause(report);
-  return contains_any(text, {"is locked", "locked by", "lock file", "lockfile", "lock is held",
-                             "acquire lock", "acquire the lock", " lease", "already running"});
+  const std::string text = spaced_words(message_with_cause(report));
+  const auto has_pair = [&text](std::initializer_list<std::string_view> first_words,
+                                std::initializer_list<std::string_view> second_words) {
+    return std::ranges::any_of(first_words, [&](std::string_view first) {
+      return std::ranges::any_of(second_words, [&](std::string_view second) {
+        return strings::contains(text, fmt::format(" {} {} ", first, second));
+      });
+    });
+  };
+  if (strings::contains(text, " poison")) return false;  // a mutex whose holder has panicked
+  return contains_any(text, {" lock ", " locked ", " lockfile ", " elocked ", " flock ", " lease ",
+                             " pid ", " pidfile ", " single instance ", " one instance "}) ||
+         has_pair({"another", "other", "second", "previous", "old", "existing", "duplicate"},
+                  {"instance", "process", "copy", "daemon", "server", "worker", "owner"}) ||
+         has_pair({"already", "still"}, {"running", "alive", "active", "held", "owned", "in use"});
 }
 
 // A frame of a stack that a program or its runtime prints before it aborts, or a heading of one.

@@ -204,6 +204,25 @@ TEST(ExitCause, a_starting_service_is_excused_only_for_what_its_predecessor_may_
   EXPECT_FALSE(leftover.crash || leftover.may_be_bug);
 }
 
+TEST(ExitCause, a_restarted_node_may_wait_for_what_its_predecessor_held_in_any_usual_words) {
+  FaultExposure restarting;
+  restarting.is_restarting = true;
+  for (const char* error :
+       {"Error: Lock file is already being held", "RuntimeError: Already running (1s ago)",
+        "RuntimeError: another instance appears to be up", "OSError: stale PID file",
+        "filelock._error.Timeout: The file lock 'a.lock' could not be acquired",
+        "portalocker.exceptions.AlreadyLocked: busy", "RuntimeError: Lease not expired",
+        "RuntimeError: the previous owner is still alive"}) {
+    EXPECT_FALSE(ExitedProcess(python_uncaught(error)).exit("exit 1", restarting).crash) << error;
+    EXPECT_TRUE(ExitedProcess(python_uncaught(error)).exit("exit 1").crash) << error;
+  }
+  for (const char* error :
+       {"RuntimeError: block 7 is corrupt", "RuntimeError: previous term does not match",
+        "RuntimeError: lock poisoned", "KeyError: 'lock'", "RuntimeError: deadlock on release"}) {
+    EXPECT_TRUE(ExitedProcess(python_uncaught(error)).exit("exit 1", restarting).crash) << error;
+  }
+}
+
 TEST(ExitCause, an_exception_without_any_sign_of_an_outage_is_a_crash_only_outside_one) {
   const std::string panic = go_panic("context canceled");
   EXPECT_EQ(crash_of_worker(panic), "unknown");
