@@ -72,14 +72,15 @@ bool is_from_manifest(const fs::path& path, const TargetManifest& manifest) {
          });
 }
 
-bool has_data(const fs::path& folder, const TargetManifest& manifest, std::uintmax_t min_size = 0) {
+// Beside a database file elsewhere, empty files are mere markers, and any log is a server's output.
+bool has_data(const fs::path& folder, const TargetManifest& manifest, bool has_database = false) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
        entry.increment(error)) {
-    if (entry->is_regular_file(error) && may_hold_data(entry->path().filename()) &&
-        entry->file_size(error) >= min_size && !is_from_manifest(entry->path(), manifest)) {
-      return true;
-    }
+    if (!entry->is_regular_file(error) || !may_hold_data(entry->path().filename())) continue;
+    if (has_database && (entry->file_size(error) == 0 || entry->path().extension() == ".log"))
+      continue;
+    if (!is_from_manifest(entry->path(), manifest)) return true;
   }
   return static_cast<bool>(error);  // a folder that cannot be read may have some
 }
@@ -99,14 +100,13 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
   };
   // A broker's data may be misplaced although the database beside it has some. The services that
   // call others need no data of their own, so only a file that is named like a database counts.
-  // Such a file also outweighs empty ones in {data}, which are mere markers.
   const auto inspect = [&](const NodeName& name, bool is_store) {
     const fs::path node = folder.path() / "nodes" / name;
     std::error_code missing;
     if (!fs::exists(node / discarded_file_note, missing)) return;
     const std::string file = read_file(node / discarded_file_note);
     const bool is_database = strings::contains_any(file, {".db", ".sqlite"});
-    if ((is_store || is_database) && !has_data(node / "data", manifest, is_database ? 1 : 0))
+    if ((is_store || is_database) && !has_data(node / "data", manifest, is_database))
       record.discarded_file = file;
   };
   for (const Service& service : manifest.services) {

@@ -5,6 +5,9 @@ expect_exit 2 faultrig run --plan plan.toml --set target.mode=tmp
 expect_output 'seems to keep its data in /tmp/store/log'
 expect_exit 2 faultrig run --plan plan.toml --set target.mode=shm
 expect_output 'seems to keep its data in /dev/shm/store/log'
+# Beside a database file, a log of any name is only the server's output.
+expect_exit 2 faultrig run --plan plan.toml --set target.mode=tmp-database
+expect_output 'seems to keep its data in /dev/shm/kv.db'
 # A file that the manifest writes is not the system's data.
 sed 's|^node.port.*|&\nnode.files = [{ path = "{data}/{node}.json", text = "{{ {port} }}" }]|' target.toml >files.toml
 sed s/target.toml/files.toml/ plan.toml >files-plan.toml
