@@ -225,11 +225,13 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
   const std::string waited =
       fmt::format("{} after {}", seconds(recovery.timeout),
                   record.faults.empty() ? "the main phase" : "the last fault was healed");
+  const bool has_services = !record.unasked_services.empty();  // they may have no data
   for (const FailedStart& failed : recovery.failed_starts) {
     verdict.reasons.push_back(fmt::format(
-        "{} cannot start from its own data: it ended with {} in each of {} in the {}{}{}",
-        failed.node, failed.exit, counted(static_cast<std::uint64_t>(failed.attempts), "attempt"),
-        waited, failed.log.empty() ? "" : ". It logged: ", fmt::join(failed.log, " | ")));
+        "{} {}: it ended with {} in each of {} in the {}{}{}", failed.node,
+        has_services ? "does not stay up" : "cannot start from its own data", failed.exit,
+        counted(static_cast<std::uint64_t>(failed.attempts), "attempt"), waited,
+        failed.log.empty() ? "" : ". It logged: ", fmt::join(failed.log, " | ")));
   }
   for (const std::string& node : recovery.not_listening) {
     verdict.reasons.push_back(

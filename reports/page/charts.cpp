@@ -57,13 +57,15 @@ std::set<std::int64_t> lost_in(std::span<const Operation> operations) {
       const Value::List& list = read->output.as_list();
       seen.emplace_back(list.begin(), list.end());
     }
+    std::set<Value> counted;  // the copies of a request are one element
     for (const Operation* added : content.added) {
       const bool is_queue = added->f == "enqueue";
       const bool is_missing =
           !seen.empty() && std::ranges::none_of(seen, [&](const std::set<Value>& all) {
             return all.contains(added->input);
           });
-      if (is_queue ? !content.taken.contains(added->input) : is_missing) {
+      if (is_queue ? !content.taken.contains(added->input)
+                   : is_missing && counted.insert(added->input).second) {
         lost.insert(added->invoked_at);
       }
     }

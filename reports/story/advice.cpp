@@ -223,7 +223,8 @@ std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& rec
                fault.started <= until;
       });
   return has_kill_in_between
-             ? "A restart loses writes that were acknowledged while still in memory."
+             ? "The node was restarted in between. Check that a write is stored before it is "
+               "acknowledged, and that a start loads all stored data."
              : "";
 }
 

@@ -341,7 +341,9 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
       chapter.when = "seen at " + seconds(request.reads.back().invoke_time);
     } else {
       chapter.likely_cause = cause_of_duplicate(record, request, finding.property, has_lost_reply);
-      if (finding.property != concurrent_duplicate && is_caused_by_last_copy(report, request)) {
+      if (finding.property != concurrent_duplicate &&
+          request.attempts.back().outcome != Outcome::fail &&
+          is_caused_by_last_copy(report, request)) {
         const Operation& accepted = request.attempts[request.attempts.size() - 2];
         const FaultRecord* const kill =
             fault_during(record, "kill", {ended_at(accepted), ended_at(request.attempts.back())});

@@ -118,11 +118,12 @@ std::string sent_requests_html(const Report& report, const Chapter& chapter) {
                         escape_markup(fmt::format("{};", fmt::join(sql.schema, ";\n"))));
   }
   html +=
-      "<div class='scroll' tabindex='0'><table><tr><th class='number'>sent at (s)</th><th>by</th>"
+      "<div class='scroll' tabindex='0'><table><tr><th class='number'>sent at (s)</th>"
+      "<th class='number'>by</th>"
       "<th>request</th><th>response</th></tr>\n";
   for (const QuotedRequest& each : quoted) {
     html += fmt::format(
-        "<tr><td class='number'>{}</td><td>{}</td><td class='mono'>{}</td>"
+        "<tr><td class='number'>{}</td><td class='number'>{}</td><td class='mono'>{}</td>"
         "<td class='mono'>{}</td></tr>\n",
         each.time(), escape_markup(each.sender),
         escape_markup(shown(each.sent.request, max_quoted_text)), escape_markup(each.response()));
