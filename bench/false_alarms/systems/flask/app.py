@@ -6,7 +6,13 @@ from flask import Flask, request
 from psycopg_pool import ConnectionPool
 
 app = Flask(__name__)
-pool = ConnectionPool(os.environ["DATABASE_URL"], check=ConnectionPool.check_connection, open=True)
+pool = ConnectionPool(
+    os.environ["DATABASE_URL"],
+    # Psycopg has no read timeout, so a half-open connection would block a request for two hours.
+    kwargs={"keepalives_idle": 10},
+    check=ConnectionPool.check_connection,
+    open=True,
+)
 
 
 @app.post("/orders")
