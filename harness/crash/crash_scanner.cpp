@@ -595,6 +595,7 @@ bool CrashScanner::start_report(std::string_view line) {
            Expect::python_frames);
       reports_.back().follows_log_message =
           !is_thread && contains_any(previous_, {"ERROR", "WARN"});
+      reports_.back().is_ignored = strings::contains(previous_, "Exception ignored ");
     }
     return true;
   }

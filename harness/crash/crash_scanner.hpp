@@ -44,6 +44,7 @@ struct CrashReport {
   std::vector<std::string> stack;    // innermost frame first
   bool mentions_disk_error = false;  // in the report or in the two lines before it
   bool follows_log_message = false;  // a Python traceback, as logging.exception prints it
+  bool is_ignored = false;           // Python printed it for a finalizer, and carried on
   Time first_seen{}, last_seen{};
   std::uint64_t first_line = 0, last_line = 0;  // as CrashScanner::lines counts
 };

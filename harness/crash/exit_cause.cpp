@@ -384,6 +384,8 @@ std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time
            contains_any(recent_.back().text, {"hutting down", "xiting", "iving up", "topping"});
   };
   const auto is_cause = [&](const CrashReport& report) {
+    // Had nothing caught an exception that follows a logger's message, the status would be 1.
+    if (report.is_ignored || (report.follows_log_message && status.code == 0)) return false;
     const bool may_be_slow = is_signal && report.severity == fatal;
     // A program that dies of an exception exits, or aborts at once.
     if (may_be_slow && may_be_survived(report) && report.last_seen + 2 * consequence_window < at) {
@@ -489,7 +491,12 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
     if (faults.disk_failed && is_explained) {
       return outcome(ExitCause::disk_fault);
     }
-    if (was_logged(mentions_port_in_use)) return outcome(ExitCause::port_in_use);
+    // An earlier message about a port, which the program survived, does not explain its report.
+    const auto is_about_port = [&](const Line& line) {
+      const Time since = report ? report->first_seen - consequence_window : at - report_window;
+      return line.at >= since && mentions_port_in_use(line.text);
+    };
+    if (std::ranges::any_of(recent_, is_about_port)) return outcome(ExitCause::port_in_use);
     if (!report) return outcome(ExitCause::unexplained);
     const bool is_expected = (faults.is_starting && is_waiting_error(*report)) ||
                              (faults.is_restarting && is_lock_error(*report)) ||

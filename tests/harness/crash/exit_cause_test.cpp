@@ -686,6 +686,22 @@ TEST(ExitCause, a_process_may_refuse_corrupt_data_or_stop_after_its_removal) {
             ExitCause::port_in_use);
 }
 
+TEST(ExitCause, a_port_that_was_in_use_earlier_does_not_excuse_a_crash) {
+  ExitedProcess process("metrics are off: Address already in use\n");
+  process.print(python_uncaught("KeyError: 5"), seconds(2));
+  EXPECT_EQ(process.exit("exit 1", {}, seconds(2)).cause, ExitCause::crash);
+}
+
+TEST(ExitCause, an_exception_that_python_ignored_or_a_logger_printed_did_not_end_the_process) {
+  const auto is_crash = [](const std::string& before, const std::string& how) {
+    return ExitedProcess(before + python_uncaught("KeyError: 5")).exit(how).crash.has_value();
+  };
+  EXPECT_FALSE(is_crash("Exception ignored in: <function Pool.__del__ at 0x7f00>\n", "exit 1"));
+  EXPECT_FALSE(is_crash("ERROR:root:the job failed\n", "exit 0"));
+  EXPECT_TRUE(is_crash("ERROR:root:the job failed\n", "exit 1"));
+  EXPECT_TRUE(is_crash("", "exit 0")) << "a wrapper may hide the status";
+}
+
 TEST(ExitCause, the_manifest_allows_exits_by_status_or_pattern) {
   ExitedProcess by_status("");
   by_status.policy.allowed_statuses = {134};
