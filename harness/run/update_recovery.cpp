@@ -23,8 +23,13 @@ bool is_out_of_capacity(const Event& event) {
       strings::contains_any(error, {"queue is full", "buffer is full", "channel is full"}))
     return false;
   if (strings::contains_any(error, {"quota service", "quota server"})) return false;
+  // Whatever else is full, such as a pool or a bulkhead, may have leaked its capacity.
+  const bool names_store =
+      event.f == "enqueue" ||
+      strings::contains_any(error, {"stor", "disk", "database", "table", "cache", "list", "memory",
+                                    "volume", "bucket", "collection", "set is", "log is"});
   return strings::contains_any(error, {": status 507", "quota", "space exceeded", "maxmemory"}) ||
-         (strings::contains(error, "is full") && !mentions_leakable_resource(error));
+         (strings::contains(error, "is full") && names_store && !mentions_leakable_resource(error));
 }
 
 // Unlike a conflict or a lack of funds, such a rejection has nothing to do with the update.

@@ -78,6 +78,8 @@ TEST_F(UpdatesOfNodes, may_meet_a_full_store_but_not_a_full_pool) {
   write("n1", before_faults);
   write("n1", after_healing, "crash: status 500: the connection pool is full");
   EXPECT_FALSE(updates.has_recovered());
+  write("n1", after_healing, "crash: status 503: Bulkhead 'orders' is full");
+  EXPECT_FALSE(updates.has_recovered());
   write("n1", after_healing, "crash: status 500: the table is full");
   EXPECT_TRUE(updates.has_recovered());
 }
