@@ -112,8 +112,9 @@ std::vector<ScriptedFault> plan_long_partition(const RunPlan& plan, const FaultS
 
 QuietPeriod quiet_period_for(const std::vector<ScriptedFault>& long_faults) {
   if (long_faults.empty()) return {};
-  // An outage tests no reconnect of a caller that is still starting.
-  const milliseconds restart_time{long_faults.front().order.kind == "kill-one" ? 3'000 : 0};
+  // An outage tests no reconnect of a caller that is still starting, and a pause no lease.
+  const bool is_partition = long_faults.front().order.kind.starts_with("partition");
+  const milliseconds restart_time{is_partition ? 0 : 3'000};
   // A run may last a moment longer than its plan says.
   return {long_faults.front().at - long_fault_gap,
           long_faults.back().at + long_faults.back().length + long_fault_gap, restart_time};

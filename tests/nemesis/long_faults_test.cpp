@@ -93,11 +93,13 @@ TEST(RandomFaults, wait_for_the_setup_only_if_it_is_late) {
   EXPECT_EQ(starts_after_setup(seconds(7), {}).front(), seconds(7));
 }
 
-TEST(RandomFaults, leave_callers_time_to_connect_before_a_long_outage) {
-  for (int at = 20; at < 30; ++at) {
-    const std::vector<ScriptedFault> outage = {{{"", "kill-one", {}, {}}, seconds(at), seconds(8)}};
-    const std::vector<Time> starts = starts_after_setup({}, quiet_period_for(outage));
-    EXPECT_GT(*std::ranges::lower_bound(starts, Time(seconds(at - 5))), seconds(at + 8)) << at;
+TEST(RandomFaults, leave_services_time_to_start_before_a_long_outage_or_pause) {
+  for (const char* kind : {"kill-one", "pause-one"}) {
+    for (int at = 20; at < 30; ++at) {
+      const std::vector<ScriptedFault> fault = {{{"", kind, {}, {}}, seconds(at), seconds(8)}};
+      const std::vector<Time> starts = starts_after_setup({}, quiet_period_for(fault));
+      EXPECT_GT(*std::ranges::lower_bound(starts, Time(seconds(at - 5))), seconds(at + 8)) << at;
+    }
   }
 }
 
