@@ -14,6 +14,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
+#include "checkers/invariants/capped_list.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/update_recovery.hpp"
@@ -143,7 +144,10 @@ RunPlan measuring_plan(RunPlan plan, milliseconds duration) {
   return plan;
 }
 
-enum class ListLength { same, longer, other };
+struct ListLength {
+  bool is_same = false;
+  std::size_t longest = 0;  // 0 if the control run did not finish
+};
 
 // Makes a run whose only fault is a restart, and compares its list with the original one.
 ListLength length_after_restart(const Trial& trial, const Arrivals& original, const RunPlan& plain,
@@ -153,15 +157,22 @@ ListLength length_after_restart(const Trial& trial, const Arrivals& original, co
   RunPlan plan = measuring_plan(plain, restart + load_after_restart);
   plan.fault_script = {script_step_of("kill-all", restart, milliseconds(100))};
   const Trial control = make(std::move(plan), "that shows whether the list has a page size");
-  if (!is_complete(control)) return ListLength::other;
+  if (!is_complete(control)) return {};
   const Arrivals again = arrivals_in(control);
   // A page that is limited in bytes holds about as many. It must have been full before the restart.
   const auto [shorter, longer] = std::minmax(again.max_length, original.max_length);
   const bool is_same = shorter == longer ||
                        (20 * (longer - shorter) <= longer && again.has_stopped() &&
                         since_start(control, again.full_since) + std::chrono::seconds(1) < restart);
-  if (is_same) return ListLength::same;
-  return again.max_length > original.max_length ? ListLength::longer : ListLength::other;
+  return {is_same, again.max_length};
+}
+
+// Makes a run without faults, in which a list that shows only its last page still loses its rows.
+bool shows_last_page(const RunPlan& plain, const MissingWorkControls::MakeRun& make) {
+  RunPlan plan = measuring_plan(plain, plain.duration);
+  plan.fault_script.clear();
+  const Trial control = make(std::move(plan), "that shows whether a read returns the last page");
+  return is_complete(control) && analyze_history(control, may_be_last_page);
 }
 
 // The faults that leave jobs behind, before the clocks are set ahead.
@@ -340,13 +351,14 @@ std::optional<Trial> MissingWorkControls::repeat_if_unpaged(const Trial& trial,
   const std::lock_guard lock(mutex_);
   if (is_cap_.contains(arrivals.max_length)) return std::nullopt;
   const ListLength length = length_after_restart(trial, arrivals, plain, make);
-  is_cap_[arrivals.max_length] = length == ListLength::same;
-  if (length != ListLength::longer) return std::nullopt;
+  is_cap_[arrivals.max_length] = length.is_same;
+  if (length.is_same || length.longest <= arrivals.max_length) return std::nullopt;
   RunPlan plan = plain;
   plan.workload_options.set("whole_reads", true);
   Trial again = make(std::move(plan), "that repeats the faults, since the list can be longer");
   // The list may still have larger pages, which an unhindered run would fill.
-  const std::size_t max_length = arrivals.max_length + min_trailing_requests;
+  const std::size_t max_length =
+      std::max(arrivals.max_length + min_trailing_requests, length.longest * 9 / 10);
   if (!is_complete(again) || arrivals_in(again).max_length > max_length) return std::nullopt;
   return again;
 }
@@ -365,8 +377,7 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   if ((may_have_pages || arrivals.has_only_one()) && arrivals.has_stopped() &&
       !arrivals.has_lost_elements) {
     if (!is_cap_.contains(arrivals.max_length)) {
-      is_cap_[arrivals.max_length] =
-          length_after_restart(trial, arrivals, plain, make) == ListLength::same;
+      is_cap_[arrivals.max_length] = length_after_restart(trial, arrivals, plain, make).is_same;
     }
     if (!is_cap_.at(arrivals.max_length)) return "";
     if (arrivals.has_only_one()) {
@@ -383,6 +394,14 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
         "pages; make `client.read` return the whole list, or set `workload.whole_reads = true` if "
         "it does",
         counted(arrivals.max_length, "element"));
+  }
+  if (may_have_pages && arrivals.has_lost_elements && analyze_history(trial, may_be_last_page)) {
+    if (!shows_last_page_) shows_last_page_ = shows_last_page(plain, make);
+    if (*shows_last_page_) {
+      return "whole pages of the oldest rows also left the list in a control run without faults, "
+             "so it seems to show only its last page; make `client.read` return the whole list, or "
+             "set `workload.whole_reads = true` if it does";
+    }
   }
   if (arrivals.has_lost_elements || !may_be_leased(trial, arrivals)) return "";
   if (!has_long_lease_ && lease_runs_++ < max_lease_runs) {

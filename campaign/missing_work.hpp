@@ -1,9 +1,10 @@
-// Control runs for acknowledged updates that the final reads lack. A history cannot tell two
+// Control runs for acknowledged updates that the final reads lack. A history cannot tell these
 // harmless causes from a loss, so each has an experiment:
 //
 // - The list is cut off at a page size. It then stops at the same length without the faults, and a
 //   restart of the services, which revives a stuck worker, does not make it grow. The same
 //   holds if all requests share an idempotency key, so that only the first takes effect.
+// - A read returns only the last page. Its rows then also leave, a page at a time, without faults.
 // - A queue holds an interrupted job for a lease of minutes or hours. The jobs that the faults
 //   leave behind then arrive once all clocks are set ahead. If the run's own faults leave none
 //   behind this time, a second run kills the workers while they are busy.
@@ -14,8 +15,8 @@
 // These runs only measure. They inject kills and clock jumps that the user did not ask for, so
 // their own findings are not reported.
 //
-// Cost: for a campaign, up to two runs for each length at which a list stops, two for leases, and
-// one for each error with which updates are refused.
+// Cost: for a campaign, up to two runs for each length at which a list stops, one for the last
+// page, two for leases, and one for each error with which updates are refused.
 #pragma once
 
 #include <cstddef>
@@ -60,7 +61,8 @@ class MissingWorkControls {
   std::mutex mutex_;  // is held during a control run
   // for each length at which a list stopped, whether it is a page size
   std::map<std::size_t, bool> is_cap_;
-  std::optional<bool> has_long_lease_;  // unset until a control run has decided it
+  std::optional<bool> shows_last_page_;  // unset until a control run has decided it
+  std::optional<bool> has_long_lease_;   // unset until a control run has decided it
   int lease_runs_ = 0;
   // Maps an error, without its digits, to the error with which the control run's updates were
   // finally refused, or to an empty string if they were not.

@@ -11,6 +11,7 @@
 
 #include "checkers/history/quoted_integer.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/capped_list.hpp"
 #include "checkers/invariants/convergence.hpp"
 #include "checkers/promises.hpp"
 
@@ -98,13 +99,35 @@ std::string explain_by_cart_pages(std::span<const Operation> operations) {
       full.size(), longest);
 }
 
+// Each add is one row, and the count rose to a usual page size and stayed there.
+std::string explain_by_counted_page(std::span<const Operation> operations) {
+  const Operation* full = nullptr;  // the first read of the highest count
+  std::int64_t added = 0;
+  for (const Operation& one : operations) {
+    if (one.f == "add" && one.input != Value(1)) return "";
+    if (one.outcome != Outcome::ok) continue;
+    added += one.f == "add" ? 1 : 0;
+    if (one.f != "read" || !one.output.is_integer()) continue;
+    if (full == nullptr || one.output.as_integer() > full->output.as_integer()) full = &one;
+    if (one.output != full->output && one.invoked_at > full->completed_at) return "";
+  }
+  const std::int64_t count = full == nullptr ? 0 : full->output.as_integer();
+  if (count <= 0 || count >= added || !is_common_page_size(static_cast<std::size_t>(count)))
+    return "";
+  return fmt::format(
+      "the count stopped at {}, so it may be that of one page, unless the work stopped there; have "
+      "`client.answer` name the total",
+      count);
+}
+
 }  // namespace
 
 void doubt_list_mistakes(JudgedRun& run) {
   const RunRecord& record = run.record;
   const std::string& workload = record.plan.workload;
   const bool reads_lists = workload == "set" || workload == "cart" || workload == "kafka";
-  if (!reads_lists && workload != "register" && workload != "queue") return;
+  if (!reads_lists && workload != "register" && workload != "queue" && workload != "counter")
+    return;
   const bool has_other_anomaly =
       std::ranges::any_of(run.judgement.verdicts, [&](const Verdict& one) {
         return one.validity == Validity::invalid && !one.checker.starts_with(workload) &&
@@ -112,7 +135,8 @@ void doubt_list_mistakes(JudgedRun& run) {
       });
   if (has_other_anomaly || record.dropped || !record.plan.workload_script.empty()) return;
   const auto operations = run.history.operations();
-  std::string explanation = explain_by_element_type(operations);
+  std::string explanation = workload == "counter" ? explain_by_counted_page(operations)
+                                                  : explain_by_element_type(operations);
   if (explanation.empty() && reads_lists) {
     explanation = explain_by_old_elements(
         operations, record.faults.empty() ? Time::max() : record.faults.front().started);

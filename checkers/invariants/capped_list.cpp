@@ -159,7 +159,7 @@ std::string why_list_seems_capped(const History& history, const Operation& last_
   const std::size_t length = last_read.output.as_list().size();
   const ListShape shape = missing.empty() ? ListShape::uncapped : shape_of_list(history, last_read);
   const bool has_stopped_at_page_size = shape == ListShape::fixed && !is_growing &&
-                                        std::ranges::count(common_page_sizes, length) > 0 &&
+                                        is_common_page_size(length) &&
                                         !stopped_at_outage(history, missing);
   const bool is_window =
       shape == ListShape::uncapped && !missing.empty() && is_window_of_newest(history);
@@ -171,6 +171,42 @@ std::string why_list_seems_capped(const History& history, const Operation& last_
       count_of(missing.size(), "acknowledged request"),
       is_window ? "new rows kept pushing the oldest out at about" : "no read returned more than",
       count_of(length, "element"), has_stopped_at_page_size ? or_work_stopped : "");
+}
+
+bool may_be_last_page(const History& history) {
+  const Operation* last = nullptr;
+  std::size_t longest = 0;
+  std::set<Value> stored, doubtful;  // the elements that took effect, and those that may have
+  for (const Operation& one : history.operations()) {
+    if (one.f == "add" && one.outcome != Outcome::fail)
+      (one.outcome == Outcome::ok ? stored : doubtful).insert(one.input);
+    if (!is_list_read(one)) continue;
+    last = &one;
+    longest = std::max(longest, one.output.as_list().size());
+    stored.insert(one.output.as_list().begin(), one.output.as_list().end());
+  }
+  if (last == nullptr) return false;
+  std::erase_if(doubtful, [&](const Value& element) { return stored.contains(element); });
+  const std::set<Value> shown(last->output.as_list().begin(), last->output.as_list().end());
+  std::int64_t oldest_shown = Operation::never;  // when it had certainly taken effect
+  for (const Operation& add : history.operations()) {
+    if (add.f == "add" && add.outcome == Outcome::ok && shown.contains(add.input))
+      oldest_shown = std::min(oldest_shown, add.completed_at);
+  }
+  std::set<Value> older = shown;  // and those that were first sent before that
+  for (const Operation& add : history.operations()) {
+    if (add.f != "add") continue;
+    if (add.invoked_at < oldest_shown) older.insert(add.input);
+    if (stored.contains(add.input) && !older.contains(add.input)) return false;
+  }
+  const std::size_t gone = stored.size() - shown.size();
+  return gone > 0 && std::ranges::any_of(common_page_sizes, [&](std::size_t size) {
+           return size >= longest && (gone + doubtful.size()) / size * size >= gone;
+         });
+}
+
+bool is_common_page_size(std::size_t rows) {
+  return std::ranges::count(common_page_sizes, rows) > 0;
 }
 
 bool is_unknown_for_page_size(const Verdict& verdict) {

@@ -18,6 +18,13 @@ namespace faultrig {
 std::string why_list_seems_capped(const History& history, const Operation& last_read,
                                   bool is_growing);
 
+// Returns whether the last read lacks exactly the oldest elements, and as many as whole pages of a
+// usual size hold, while no read was longer than such a page.
+bool may_be_last_page(const History& history);
+
+// Returns whether APIs commonly limit a page to this many rows.
+bool is_common_page_size(std::size_t rows);
+
 // Returns whether the verdict is unknown only because the list stopped at a usual page size.
 bool is_unknown_for_page_size(const Verdict& verdict);
 

@@ -50,15 +50,18 @@ def route(method, path):
             return 200, {"status": "error"} if path.endswith("3") else {"error": "no connection"}
         if mode == "error-envelope" and path.endswith("9"):
             return 200, {"code": 400, "message": "order is required"}
-        add(path.split("/")[2])
+        add(path.split("/")[2] if path != "/orders" else str(time.monotonic_ns()))
         return (303, {}, ("Location", "/orders")) if mode == "redirects" else (201, {})
     if mode == "nulls":
         return 200, {"orders": [{"id": None} for _ in orders]}
+    if mode.startswith("count-to-"):
+        return 200, {"count": len(orders[:int(mode[-2:])])}
     if mode == "gzip":
         return 200, gzip.compress(b"{}"), ("Content-Encoding", "gzip")
     if mode.endswith("pages"):
         return page(int(path.partition("from=")[2] or 0))
     pages = {"newest-17": orders[-17:], "oldest-17": orders[:17], "oldest-20": orders[:20]}
+    pages["last-page"] = orders[(len(orders) - 1) // 20 * 20:]
     shown = pages.get(mode, orders * (2 if mode == "joined" else 1))
     if mode == "pending":  # each order is finished by the next read
         with lock:
