@@ -364,7 +364,8 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
   for (const std::string& text :
        {existing_data ? describe_avoidance(*existing_data) : "",
         misreported_timeouts ? describe_misreported_timeouts(*misreported_timeouts) : "",
-        unchecked_consistency(manifest), skipped_deadlines(plan, manifest)}) {
+        unchecked_consistency(plan, manifest), unchecked_convergence(plan, manifest),
+        skipped_deadlines(plan, manifest)}) {
     if (!text.empty()) record.warnings.push_back(text);
   }
   note_varied_options(manifest, record);

@@ -165,6 +165,10 @@ std::string skipped_guarantee(const RunPlan& plan, const std::vector<std::string
              : "";
 }
 
+bool is_of_application(const std::string& workload) {
+  return workload == "exactly_once" || workload == "delivery" || workload == "cache";
+}
+
 // What kind of a workload it is does not depend on its options.
 Workload usual_workload(const std::string& name) {
   RunPlan plan;
@@ -204,8 +208,13 @@ void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
     plan.promise = isolation_promised(models);
     return;
   }
-  const std::string promise =
-      checks_order_of_transfers(plan, models) ? "linearizable" : order_promised(models);
+  // Each operation of a set or a counter is a transaction on one object.
+  const bool is_strict_object = plan.has_own_manifest() &&
+                                (plan.workload == "set" || plan.workload == "counter") &&
+                                std::ranges::count(models, "strict-serializable") > 0;
+  const std::string promise = checks_order_of_transfers(plan, models) || is_strict_object
+                                  ? "linearizable"
+                                  : order_promised(models);
   const bool judges_order = std::ranges::any_of(workload->promises, is_promise);
   const bool judges_pieces = judges_order && workload->promises.size() > 1;
   const bool is_usual_promised = unpromised(workload->promises, models).empty();
@@ -222,17 +231,29 @@ void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
   if (promise == "none" || promise_fits(promise, made.model)) plan.promise = promise;
 }
 
-std::string unchecked_consistency(const TargetManifest& manifest) {
-  const auto is_of_application = [](const std::string& workload) {
-    return workload == "exactly_once" || workload == "delivery" || workload == "cache";
+std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& manifest) {
+  const std::vector<std::string> models = declared_models(plan, manifest);
+  const std::vector<std::string> known = consistency_names();
+  const auto model = std::ranges::find_first_of(known, models);
+  if (model == known.end() || !plan.has_own_manifest()) return "";
+  const bool suits_any_object =
+      promise_implies(plan.promise, *model) || unpromised({"linearizable"}, models).empty();
+  const auto cannot_test_it = [&](const std::string& workload) {
+    return is_of_application(workload) ||
+           (!suits_any_object && (workload == "set" || workload == "counter"));
   };
-  const auto model = std::ranges::find_if(manifest.promises, is_promise);
-  if (model == manifest.promises.end() ||
+  if (!std::ranges::all_of(manifest.workloads, cannot_test_it)) return "";
+  return fmt::format("`consistency` was not checked: no workload of this manifest tests {}",
+                     *model);
+}
+
+std::string unchecked_convergence(const RunPlan& plan, const TargetManifest& manifest) {
+  if (plan.convergence.count() == 0 || !plan.has_own_manifest() ||
       !std::ranges::all_of(manifest.workloads, is_of_application)) {
     return "";
   }
-  return fmt::format("`consistency` was not checked: no workload of this manifest tests {}",
-                     *model);
+  return fmt::format("[convergence] was not checked: the deadline of workload {} is `workload.{}`",
+                     plan.workload, plan.workload == "cache" ? "max_stale_ms" : "within_ms");
 }
 
 std::vector<std::string> promise_warnings(const RunPlan& plan, const Workload& workload,

@@ -37,6 +37,8 @@ std::vector<std::string> promise_warnings(const RunPlan& plan, const Workload& w
 
 // Returns a warning if none of the manifest's workloads checks a model that it declares, or else
 // "".
-std::string unchecked_consistency(const TargetManifest& manifest);
+std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& manifest);
+// The same for its [convergence].
+std::string unchecked_convergence(const RunPlan& plan, const TargetManifest& manifest);
 
 }  // namespace faultrig

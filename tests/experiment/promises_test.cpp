@@ -60,6 +60,45 @@ TEST(Promises, single_objects_are_held_to_the_strongest_that_is_promised) {
   EXPECT_EQ(held_to("register", "['serializable']"), "none");
 }
 
+// A user's manifest with one workload, and a plan for it.
+struct OwnSystem {
+  OwnSystem(const std::string& workload, const std::string& declarations)
+      : manifest(read_manifest(
+            "name = 'x'\nworkloads = ['" + workload + "']\nnode.command = ['run']\n" + declarations,
+            "target.toml")),
+        plan(read_plan("[run]\ntarget = './target.toml'\nworkload = '" + workload + "'\n",
+                       "plan.toml")) {
+    promise_convergence(plan, manifest);
+    promise_consistency(plan, manifest);
+  }
+  TargetManifest manifest;
+  RunPlan plan;
+};
+
+TEST(Promises, a_strictly_serializable_set_or_counter_is_linearizable) {
+  for (const char* workload : {"set", "counter"}) {
+    EXPECT_EQ(OwnSystem(workload, "consistency = ['strict-serializable']").plan.promise,
+              "linearizable");
+  }
+}
+
+TEST(Promises, a_declaration_that_no_workload_tests_gets_a_warning) {
+  const auto is_named = [](const std::string& workload, const std::string& declarations) {
+    const OwnSystem system(workload, declarations);
+    return !(unchecked_consistency(system.plan, system.manifest) +
+             unchecked_convergence(system.plan, system.manifest))
+                .empty();
+  };
+  EXPECT_TRUE(is_named("set", "consistency = ['read-your-writes']"));
+  EXPECT_FALSE(is_named("register", "consistency = ['read-your-writes']"));
+  EXPECT_FALSE(is_named("set", "consistency = ['linearizable']"));
+  EXPECT_TRUE(is_named("exactly_once",
+                       "options.mode = 'a'\n[[guarantees]]\nwhen = { mode = 'a' }\n"
+                       "consistency = ['linearizable']"));
+  EXPECT_TRUE(is_named("exactly_once", "convergence.within = '5s'"));
+  EXPECT_FALSE(is_named("set", "convergence.within = '5s'"));
+}
+
 // Whether a run of this workload can be valid at all.
 bool is_graded(const std::string& workload, const std::string& promise, const std::string& rest) {
   const RunPlan plan = read_plan("[run]\ntarget = 'x'\nworkload = '" + workload + "'\n" + rest +
