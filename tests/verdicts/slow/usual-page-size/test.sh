@@ -15,5 +15,5 @@ expect_output 'seems to show only its last page'
 # A counter may count the rows of one page.
 sed -i 's/^workloads = .*/workloads = ["counter"]/; s|/user-{element}||; s/^answer = .*/answer = "count"/' applications/orders.toml
 orders 2 count-to-20 --rate 50 --set workload.quiet_ms=100 --set workload.within_ms=1000
-expect_output 'the count stopped at 20'
+expect_output 'The count stopped at 20'
 orders 1 count-to-17 --rate 50 --set workload.quiet_ms=100 --set workload.within_ms=1000
