@@ -77,8 +77,8 @@ struct OwnSystem {
 
 TEST(Promises, a_strictly_serializable_set_or_counter_is_linearizable) {
   for (const char* workload : {"set", "counter"}) {
-    EXPECT_EQ(OwnSystem(workload, "consistency = ['strict-serializable']").plan.promise,
-              "linearizable");
+    OwnSystem system(workload, "consistency = ['strict-serializable']");
+    EXPECT_EQ(system.plan.workload_options.text("promise", ""), "linearizable") << workload;
   }
 }
 
