@@ -104,6 +104,10 @@ std::string starter_program(const std::string& form, const Lab& lab, const fs::p
 
 Lab find_lab(const std::string& name_or_folder) {
   fs::path folder = name_or_folder;
+  if (folder.filename() == "lab.toml" && fs::is_regular_file(folder)) {
+    throw UsageError("`" + name_or_folder + "` is a file, but a lab is a folder",
+                     "name the folder that holds it");
+  }
   if (!fs::exists(folder / "lab.toml")) {
     const fs::path labs = share_folder() / "labs";
     const std::vector<std::string> names = subfolders_with(labs, "lab.toml");

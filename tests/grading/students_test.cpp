@@ -21,6 +21,14 @@ Lab shipped_lab(const std::string& name) {
   return find_lab((fs::path(FAULTRIG_SOURCE_DIR) / "labs" / name).string());
 }
 
+TEST(Labs, are_named_by_their_folder) {
+  const end_to_end::ScratchFolder folder;
+  const fs::path file = fs::path(FAULTRIG_SOURCE_DIR) / "labs/register/lab.toml";
+  const auto graded = end_to_end::faultrig({"grade", file.string(), "."}, folder.path());
+  EXPECT_EQ(graded.exit_code, 254);
+  EXPECT_NE(graded.output.find("but a lab is a folder"), std::string::npos) << graded.output;
+}
+
 TEST(Starters, run_and_earn_nothing) {
   for (const std::string lab : {"register", "raft", "elections"}) {
     const end_to_end::ScratchFolder folder;
