@@ -184,7 +184,8 @@ std::string why_too_little(const ServiceRecord& service, std::span<const Operati
   const char* const remedy =
       record.faults.empty()
           ? "see the errors of the others"
-          : "try less frequent faults (nemesis.interval_ms) or a longer run (--duration)";
+          : "see the errors of the others; if faults caused them, try less frequent faults "
+            "(nemesis.interval_ms) or a longer run (--duration)";
   if (done < min_changes) {
     return fmt::format("only {} of {} updates succeeded, but at least {} are required: {}", done,
                        tried, min_changes, remedy);
