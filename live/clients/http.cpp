@@ -23,6 +23,7 @@
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/outcomes.hpp"
 #include "live/clients/raw_requests.hpp"
+#include "live/clients/seen_etags.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -42,6 +43,7 @@ struct HttpTemplates {
   std::shared_ptr<PageJoiner> pages = std::make_shared<PageJoiner>();  // of all clients
   std::shared_ptr<CasResponses> cas = std::make_shared<CasResponses>();
   std::shared_ptr<OmittedBalances> balances = std::make_shared<OmittedBalances>();
+  std::shared_ptr<SeenEtags> etags = {};  // only if `cas` uses them
 };
 
 HttpTemplates templates_of(const ClientSettings& settings) {
@@ -69,6 +71,8 @@ HttpTemplates templates_of(const ClientSettings& settings) {
       templates.requests.try_emplace(type, settings, type);
     }
   }
+  if (templates.requests.contains("cas") && templates.requests.at("cas").uses("etag"))
+    templates.etags = std::make_shared<SeenEtags>();
   if (templates.answers.empty()) {
     throw options.error("protocol", "an HTTP client needs request templates",
                         "for example read = \"GET /kv/{key}\", write = \"PUT /kv/{key} {value}\"");
@@ -112,22 +116,26 @@ class HttpConversation final : public ProtocolSession {
     const auto found = templates_->requests.find(type);
     if (found == templates_->requests.end()) co_return unsupported_response(body);
     const NodeAddress address = client_address(place_, settings_, node);
-    const bool is_conditional = type == "cas" && found->second.uses("etag");
+    const bool is_conditional = type == "cas" && templates_->etags != nullptr;
     if (is_conditional && !templates_->requests.contains("read"))
       co_return unsupported_response(body);
-    HttpResponse current;
+    std::string etag;
+    std::optional<Value> obstacle;
     if (is_conditional) {
       const HttpRequest read = templates_->requests.at("read").request(body);
       co_await wire_.connect(address);
       set_unsent_reason("no response to the read before the conditional write");
       try {
-        current = co_await fetch_value(node, read);
-        if (std::optional<Value> obstacle = obstacle_to_cas(body, current)) co_return *obstacle;
+        const HttpResponse current = co_await fetch_value(node, read);
+        obstacle = obstacle_to_cas(body, current);
+        etag = obstacle ? outdated_etag(body, *obstacle) : current.etag;
+        if (obstacle && etag.empty()) co_return *obstacle;
+        if (!obstacle) remember_etag(body, body.field_or_nil("from"), etag);
       } catch (const ProtocolError& error) {
         throw ConnectionLost(error.what());  // nothing was written, so the operation has failed
       }
     }
-    const HttpRequest request = found->second.request(body, current.etag);
+    const HttpRequest request = found->second.request(body, etag);
     co_await wire_.connect(address);
     mark_sent();
     if (type == "read" && reads_whole_list()) co_return co_await read_pages(node, address, request);
@@ -143,9 +151,11 @@ class HttpConversation final : public ProtocolSession {
     // The ETag also changes when the same value is written again, so this says nothing of the
     // value.
     if (is_conditional && meaning_of(answer) == ResponseClass::differs) {
-      co_return rejection(ErrorCode::txn_conflict, answer);
+      co_return obstacle.value_or(rejection(ErrorCode::txn_conflict, answer));
     }
-    co_return answer_of(type, answer);
+    Value result = answer_of(type, answer);
+    if (type == "read") remember_etag(body, result.field_or_nil("value"), answer.etag);
+    co_return result;
   }
   void hang_up() override { wire_.close(); }
   std::string timeout_hint() const override {
@@ -283,7 +293,21 @@ class HttpConversation final : public ProtocolSession {
     return printable(page ? "[HTML] " + *page : masked);
   }
 
-  // Why the conditional write is not sent. Every such error is definite.
+  void remember_etag(const Value& body, const Value& value, const std::string& etag) const {
+    if (templates_->etags == nullptr || value.is_nil()) return;
+    templates_->etags->remember(body.field_or_nil("key"), unquoted_integer(value), etag);
+  }
+
+  // The ETag that the expected value had before it was replaced, or "". A correct server accepts it
+  // only if that value has come back.
+  std::string outdated_etag(const Value& cas, const Value& obstacle) const {
+    const auto code = static_cast<ErrorCode>(obstacle.integer_or("code", 0));
+    return code == ErrorCode::precondition_failed
+               ? templates_->etags->find(cas.field_or_nil("key"), cas.field_or_nil("from"))
+               : "";
+  }
+
+  // Why the conditional write cannot use the ETag of this read. Every such error is definite.
   std::optional<Value> obstacle_to_cas(const Value& body, const HttpResponse& read) const {
     const ResponseClass meaning = meaning_of(read);
     if (meaning != ResponseClass::done || read.status == partial_content) {

@@ -10,6 +10,7 @@
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_template.hpp"
+#include "live/clients/seen_etags.hpp"
 #include "tests/clients/client_support.hpp"
 
 namespace faultrig::live {
@@ -165,6 +166,49 @@ TEST(HttpEtag, has_the_outcome_of_the_write) {
   EXPECT_EQ(parse_code(EtagCas({read, http_answer(412, "")}).result), 30);
   EXPECT_EQ(parse_code(EtagCas({read, http_answer(500, "")}).result), 13);
   EXPECT_EQ(EtagCas({read, ""}).result, "broken");
+}
+
+// Reads 7, and then compares and sets from 7 although the value has become 6. Returns the result.
+std::string outdated_cas(int status) {
+  LoopbackServer server([&](Peer& peer, int) {
+    for (const std::string& response :
+         {tagged(7, "\"old\""), tagged(6, "\"new\""), http_answer(status, "")}) {
+      read_http(peer);
+      peer.write(response);
+    }
+    peer.wait_for_end();
+  });
+  const ClientSettings settings = with_options(
+      settings_for(server),
+      R"({"read": "GET /{key}", "cas": "PUT /{key} {to}", "cas_headers": {"If-Match": "{etag}"},
+          "answer": "v"})");
+  std::string last_request;
+  settings.run->on_http = [&](bool is_request, std::string_view text) {
+    if (is_request) last_request = text;
+  };
+  AskingClient client(http_client(settings), server);
+  client.told(Value::map({{"type", "read"}, {"key", 3}}));
+  std::string result =
+      client.told(Value::map({{"type", "cas"}, {"key", 3}, {"from", 7}, {"to", 8}}));
+  EXPECT_NE(last_request.find("If-Match: \"old\""), std::string::npos) << last_request;
+  return result;
+}
+
+TEST(HttpEtag, of_a_replaced_value_is_sent_for_the_server_to_decline) {
+  EXPECT_EQ(parse_code(outdated_cas(412)), 22);
+  EXPECT_EQ(parse_code(outdated_cas(500)), 13);
+  EXPECT_EQ(outdated_cas(204), R"({"type":"cas_ok"})");
+}
+
+TEST(HttpEtag, is_remembered_by_key_and_value_up_to_a_limit) {
+  SeenEtags etags;
+  etags.remember(0, 0, "W/\"weak\"");
+  EXPECT_EQ(etags.find(0, 0), "");
+  const auto last = static_cast<std::int64_t>(SeenEtags::max_values);
+  for (std::int64_t value = 0; value <= last; ++value) etags.remember(0, value, "\"a\"");
+  EXPECT_EQ(etags.find(0, 0), "");
+  EXPECT_EQ(etags.find(0, 1), "\"a\"");
+  EXPECT_EQ(etags.find(1, 1), "");
 }
 
 TEST(HttpEtag, stops_the_run_before_the_first_fault_if_it_is_weak) {
