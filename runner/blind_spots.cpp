@@ -17,6 +17,7 @@
 #include "reports/words.hpp"
 #include "runner/balance_jumps.hpp"
 #include "runner/composite_ids.hpp"
+#include "workloads/applications.hpp"
 
 namespace faultrig {
 namespace {
@@ -93,12 +94,19 @@ std::string blind_spot_of_queue(JudgedRun& run) {
   return "";
 }
 
+// Whether the read began so long after the write that it must show a value.
+bool must_see(const Operation& read, const Operation* write, const RunPlan& plan) {
+  const Duration staleness = plan.workload == "cache" ? max_staleness_of(plan) : Duration();
+  return write != nullptr && write->completed_at < read.invoked_at &&
+         write->complete_time.value_or(Time()) + staleness <= read.invoke_time;
+}
+
 // An unreadable response counts as a failed read. But if a written key keeps giving those until its
 // next update, while the node serves other keys, then its value seems to be gone or damaged.
 void doubt_unreadable_values(JudgedRun& run) {
   constexpr int min_repeats = 5, repeats_per_recovery = 4;
   struct Key {
-    std::int64_t written_at = Operation::never;
+    const Operation* first_write = nullptr;
     const Operation* unreadable = nullptr;  // its last read, unless an update followed
   };
   std::map<Value, Key> keys;
@@ -109,12 +117,12 @@ void doubt_unreadable_values(JudgedRun& run) {
     Key& key = keys[one.key.value_or(Value())];
     const std::string error = strings::lower_case(one.error.value_or(""));
     if (one.f != "read") {
-      if (one.outcome == Outcome::ok) key.written_at = std::min(key.written_at, one.completed_at);
+      if (one.outcome == Outcome::ok && key.first_write == nullptr) key.first_write = &one;
       if (one.outcome != Outcome::fail) key.unreadable = nullptr;
     } else if (one.outcome == Outcome::ok) {
       last_served[one.node] = one.invoked_at;
       if (std::exchange(key.unreadable, nullptr) != nullptr) ++recoveries;
-    } else if (key.written_at < one.invoked_at && is_unreadable_response(error) &&
+    } else if (must_see(one, key.first_write, run.record.plan) && is_unreadable_response(error) &&
                !mentions_role(error) &&
                !strings::contains_any(error,
                                       {"error", "fail", "unavailable", "timeout", "retry"})) {
@@ -140,7 +148,7 @@ void doubt_unreadable_values(JudgedRun& run) {
 void doubt_errors_of_missing_keys(JudgedRun& run) {
   struct Key {
     bool may_be_written = false;
-    std::int64_t written_at = Operation::never;
+    const Operation* first_write = nullptr;
     std::int64_t updated_at = 0;  // when the updates that have begun so far have ended
     std::int64_t recovered_at = Operation::never;  // when a read then had a value after all
     bool seems_missing = false;  // to its last read, unless an update overlapped or followed
@@ -153,7 +161,7 @@ void doubt_errors_of_missing_keys(JudgedRun& run) {
     const std::string error = one.error.value_or("");
     const int status = http_status_in(error);
     if (one.f != "read") {
-      if (one.outcome == Outcome::ok) key.written_at = std::min(key.written_at, one.completed_at);
+      if (one.outcome == Outcome::ok && key.first_write == nullptr) key.first_write = &one;
       if (one.outcome == Outcome::fail) continue;
       if (key.recovered_at < one.invoked_at) return;  // the error passed without an update
       key.recovered_at = Operation::never;
@@ -163,11 +171,11 @@ void doubt_errors_of_missing_keys(JudgedRun& run) {
     } else if (one.outcome == Outcome::ok) {
       if (one.output.is_nil()) return;  // the server has another way to say so
       if (std::exchange(key.seems_missing, false)) key.recovered_at = one.completed_at;
-    } else if (status == 0 || status == 429 || status > 500) {
+    } else if ((status == 0 && !is_unreadable_response(error)) || status == 429 || status > 500) {
       continue;
     } else if (!key.may_be_written) {
       errors_of_new_keys.insert(crash_identity(error));
-    } else if (key.written_at < one.invoked_at &&
+    } else if (must_see(one, key.first_write, run.record.plan) &&
                errors_of_new_keys.contains(crash_identity(error))) {
       key.seems_missing = key.updated_at < one.invoked_at;
       if (example == nullptr) example = &one;
@@ -251,7 +259,7 @@ void warn_of_blind_spots(JudgedRun& run) {
   if (run.judgement.validity != Validity::valid || !plan.has_own_manifest()) return;
   warn_of_idle_nodes(run);
   note_watch_of_queue(run);
-  if (plan.workload == "register") {
+  if (plan.workload == "register" || plan.workload == "cache") {
     doubt_errors_of_missing_keys(run);
     return doubt_unreadable_values(run);
   }

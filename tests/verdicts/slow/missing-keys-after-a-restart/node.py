@@ -23,6 +23,8 @@ def route(method, key, value):
             print(json.dumps([key, value]), file=log)
         if key in items:
             return 200, {"value": items[key]}
+        if mode.endswith("error"):
+            return 200, {"error": "key not found"}
         status = 404 if mode == "mounts-late" else 400 if mode.endswith("400") else 200
         return status, {"key": key, "found": False}
 
