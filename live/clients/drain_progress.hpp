@@ -1,7 +1,7 @@
 // Tells a backlog that is draining from one that is stuck, by the successive results of a query.
 //
-// Counting rows is not enough. A backlog grows if jobs create other jobs, and a LIMIT hides its
-// size. Nor is any change enough, since periodic jobs come and go beside a stuck one.
+// Counting rows is not enough. A backlog grows if jobs create other jobs, and a LIMIT may hide
+// its size. Nor is any change enough, since periodic jobs come and go beside a stuck one.
 //
 // Cost: O(n log n) for a result of n rows.
 #pragma once
@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <limits>
 #include <set>
+#include <string>
 
 #include "checkers/history/value.hpp"
 
@@ -26,5 +27,13 @@ class DrainProgress {
   // The first fields of the oldest rows. Newer rows are awaited only once all of these have left.
   std::set<Value> awaited_;
 };
+
+// Removes a final `LIMIT n`, behind which a backlog would keep its size. The query returns rows in
+// the same cases as before.
+std::string without_limit(const std::string& sql);
+
+// Whether the query would give these same rows for a backlog of any size, as SELECT DISTINCT status
+// and SELECT 1 WHERE EXISTS (...) do.
+bool hides_backlog(const std::string& sql, const Value::List& rows);
 
 }  // namespace faultrig::live

@@ -166,12 +166,16 @@ class SqlInvariantWatch final : public RunObserver {
             query.invariant.name, fmt::join(query.empty_tables, "` and `"),
             has_worker_ ? "; if a worker should write them, read its log" : ""));
       }
-      const bool is_draining = query.violation && query.invariant.is_eventual && !is_overdue(query);
+      const bool is_draining = query.violation && query.invariant.is_eventual &&
+                               (!is_overdue(query) || query.hides_progress);
       if (query.violation && !is_draining) {
         record.broken_invariants.push_back(*query.violation);
       } else if (!query.has_held_at_end) {
         const SourcePlace& place = query.invariant.place;
-        const std::string why = is_draining ? "its rows may still have been draining" : query.error;
+        std::string why = is_draining ? "its rows may still have been draining" : query.error;
+        if (is_draining && query.hides_progress) {
+          why += ", which its result cannot show; select their IDs, or set `workload.within_ms`";
+        }
         rules.not_judged.push_back(
             fmt::format("{}:{}: invariant `{}` could not be checked after healing{}{}", place.file,
                         place.line, query.invariant.name, why.empty() ? "" : ": ", why));
@@ -197,6 +201,7 @@ class SqlInvariantWatch final : public RunObserver {
     std::string data_error = {};  // the first that hid the result of one that must always hold
     DrainProgress drain = {};     // of an eventual one, after healing
     std::optional<Time> last_progress = {};
+    bool hides_progress = false;  // no deadline is stated, and no result has shown a backlog's size
     std::string error = {};
     std::optional<BrokenInvariant> violation = {};
     // Once it has held at the end, its tables are looked at until one of them has rows.
@@ -226,14 +231,16 @@ class SqlInvariantWatch final : public RunObserver {
         continue;
       }
       query.is_in_flight = true;
-      query.client->call(
-          0, query.node,
-          Value::map({{"type", "query"}, {"sql", query.invariant.sql}, {must_be_query, true}}),
-          [this, &query, moment = moment_of(query)](const RpcResult& result) {
-            query.is_in_flight = false;
-            query.due = driver_->now() + invariant_interval;
-            take_result(query, result, moment);
-          });
+      const bool watches_backlog = query.invariant.is_eventual && final_since_ && !has_deadline_;
+      const std::string sql =
+          watches_backlog ? without_limit(query.invariant.sql) : query.invariant.sql;
+      query.client->call(0, query.node,
+                         Value::map({{"type", "query"}, {"sql", sql}, {must_be_query, true}}),
+                         [this, &query, moment = moment_of(query)](const RpcResult& result) {
+                           query.is_in_flight = false;
+                           query.due = driver_->now() + invariant_interval;
+                           take_result(query, result, moment);
+                         });
     }
   }
 
@@ -266,6 +273,8 @@ class SqlInvariantWatch final : public RunObserver {
     }
     if (rows->as_list().empty()) return;
     if (query.invariant.is_eventual && query.drain.has_advanced(rows->as_list())) {
+      query.hides_progress = !has_deadline_ && (query.hides_progress || !query.last_progress) &&
+                             hides_backlog(query.invariant.sql, rows->as_list());
       query.last_progress = driver_->now();
     }
     query.violation = BrokenInvariant{

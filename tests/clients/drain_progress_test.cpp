@@ -25,6 +25,26 @@ TEST(DrainProgress, a_backlog_may_grow_or_keep_its_size_while_old_rows_leave) {
   EXPECT_EQ(progress_of({"ab", "bc", "cd", "de", "de"}), "++++-");
 }
 
+TEST(DrainProgress, only_a_final_limit_is_left_out) {
+  EXPECT_EQ(without_limit("SELECT 1 FROM outbox LIMIT 1"), "SELECT 1 FROM outbox ");
+  EXPECT_EQ(without_limit("SELECT *\nFROM limits\nlimit 25;\n"), "SELECT *\nFROM limits\n");
+  for (const char* sql :
+       {"SELECT 1 FROM t LIMIT 0", "SELECT 1 FROM t LIMIT 1 OFFSET 5", "SELECT 1 FROM t LIMIT 5, 1",
+        "SELECT 1 FROM t WHERE n = (SELECT n FROM u LIMIT 1)", "SELECT 1 FROM rate_limit 1"}) {
+    EXPECT_EQ(without_limit(sql), sql);
+  }
+}
+
+TEST(DrainProgress, merged_rows_without_an_id_hide_a_backlog) {
+  const Value one = Value::list({1}), word = Value::list({"pending"}), id = Value::list({17});
+  EXPECT_TRUE(hides_backlog("SELECT 1 WHERE EXISTS (SELECT * FROM outbox)", {one}));
+  EXPECT_TRUE(hides_backlog("SELECT DISTINCT status FROM outbox", {word}));
+  EXPECT_TRUE(hides_backlog("SELECT 'pending' FROM outbox HAVING count(*) > 0", {word}));
+  EXPECT_FALSE(hides_backlog("SELECT DISTINCT n FROM outbox", {id}));
+  EXPECT_FALSE(hides_backlog("SELECT 1 FROM outbox GROUP BY n", {one, one}));
+  EXPECT_FALSE(hides_backlog("SELECT 1 FROM orders WHERE NOT EXISTS (SELECT FROM mails)", {one}));
+}
+
 TEST(DrainProgress, new_rows_do_not_hide_a_stuck_one) {
   EXPECT_EQ(progress_of({"a", "ab", "abc", "abcd"}), "+---");
   EXPECT_EQ(progress_of({"ab", "ac", "a", "ad", "a", "ae", "af"}), "+++----");
