@@ -11,6 +11,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
+#include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "runner/service_startup.hpp"
 
@@ -65,14 +66,11 @@ std::string explain_by_late_job(const JudgedRun& run, const TargetManifest&) {
 std::string explain_by_missing_setting(const JudgedRun& run, const TargetManifest& manifest) {
   constexpr std::size_t min_deaths = 3;
   const auto lacks_setting = [&](const Crash& crash) {
-    const std::string text =
-        strings::lower_case(crash.message + (crash.stack.empty() ? "" : crash.stack.front()));
+    const std::string report = crash.message + (crash.stack.empty() ? "" : crash.stack.front());
+    const std::string text = strings::lower_case(report);
     const auto node = std::ranges::find(run.record.nodes, crash.node, &NodeRecord::name);
     // No fault removes a variable or a module, so it does not matter when that first shows.
-    const bool is_incomplete =
-        strings::contains_any(text,
-                              {"environment variable", "no module named", "cannot find module"}) ||
-        (text.starts_with("keyerror") && strings::contains_any(text, {"<frozen os>", "/os.py"}));
+    const bool is_incomplete = names_missing_variable_or_module(report);
     const bool has_wrong_address =
         precedes_first_fault(crash.at, run.record) &&
         strings::contains_any(text, {"connection refused", "econnrefused", " enotfound",
@@ -139,6 +137,21 @@ std::string explain_by_emptied_folder(const JudgedRun& run, const TargetManifest
 }
 
 }  // namespace
+
+bool names_missing_variable_or_module(const std::string& report) {
+  // Ruby's ENV.fetch fails like a Hash's, but a variable's name is in capitals.
+  static const LogExpression ruby_variable(R"(key not found: "[A-Z][A-Z0-9]*(_[A-Z0-9]+)+")");
+  const std::string text = strings::lower_case(report);
+  return strings::contains_any(
+             text, {"environment variable", "no module named", "cannot find module",
+                    "cannot find package", "cannot load such file", " in @inc",
+                    "classnotfoundexception", "failed opening required",
+                    "could not load file or assembly", "cannot open shared object file"}) ||
+         (strings::contains(text, "noclassdeffounderror") &&
+          !strings::contains(text, "could not initialize")) ||
+         (text.starts_with("keyerror") && strings::contains_any(text, {"<frozen os>", "/os.py"})) ||
+         ruby_variable.matches_line(report);
+}
 
 void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest) {
   if (run.judgement.validity != Validity::invalid) return;

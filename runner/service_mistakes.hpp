@@ -1,6 +1,8 @@
 // Rules out that an anomaly comes from how the manifest declares its services.
 #pragma once
 
+#include <string>
+
 #include "experiment/checked_run.hpp"
 #include "harness/plan/manifest.hpp"
 
@@ -10,5 +12,9 @@ namespace faultrig {
 // that lacks a setting, a worker that exits on purpose, or a setup that wrote to a temporary
 // folder.
 void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest);
+
+// Returns whether a crash's message and top frame say that the program lacks an environment
+// variable, a module or a library.
+bool names_missing_variable_or_module(const std::string& report);
 
 }  // namespace faultrig

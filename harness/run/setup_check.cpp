@@ -72,6 +72,19 @@ FailureKind kind_of_failure(const Event& event) {
   return is_unreadable_response(error) ? FailureKind::unreadable : FailureKind::rejected;
 }
 
+// The last lines. If they begin within a stack, they are preceded by the exception above it.
+std::vector<std::string> end_of_log(const std::filesystem::path& path) {
+  constexpr std::size_t max_stack_lines = 200;
+  std::vector<std::string> lines = last_lines(path, max_stack_lines);
+  if (lines.size() <= worker_log_lines) return lines;
+  const auto tail = lines.end() - worker_log_lines;
+  auto head = tail;
+  while (head != lines.begin() && (head->starts_with(' ') || head->starts_with('\t'))) --head;
+  std::vector<std::string> end(tail, lines.end());
+  if (head != tail && !head->starts_with("Traceback")) end.insert(end.begin(), *head);
+  return end;
+}
+
 bool sends_credentials(const Options& client) {
   return std::ranges::any_of(client.entries(), [](const auto& entry) {
     return entry.first.ends_with("headers") &&
@@ -522,7 +535,7 @@ void SetupCheck::reject_worker(const Worker& worker) {
   if (error_) return;
   const std::string log = fmt::format("nodes/{}/log.txt", worker.name);
   std::vector<std::string> lines;
-  if (folder_ != nullptr) lines = last_lines(folder_->file(log), worker_log_lines);
+  if (folder_ != nullptr) lines = end_of_log(folder_->file(log));
   lines.erase(std::unique(lines.begin(), lines.end()), lines.end());
   for (std::string& line : lines) line = printable(line);
   error_.emplace(

@@ -8,6 +8,8 @@ run() {  # run EXIT_CODE MODE [a line for the sidecar's table]
 run 0 recycles 'port = 8080'
 run 2 resets 'restart = false'
 expect_output 'before a job had finished'
+run 3 deep-stack
+expect_output 'ends with: w.rb:1: wrong password'
 run 2 unset
 expect_output 'check its .environment.'
 run 2 unset-later
