@@ -72,14 +72,25 @@ bool is_from_manifest(const fs::path& path, const TargetManifest& manifest) {
          });
 }
 
+// SQLite, LevelDB, RocksDB, LMDB, H2 and Redis name their files in these ways.
+bool is_database_file(std::string_view path) {
+  return strings::contains_any(path, {".db", ".sqlite", ".ldb", ".sst", ".mdb", ".rdb", ".aof",
+                                      "/CURRENT", "/MANIFEST-", "/OPTIONS-", "/IDENTITY"}) ||
+         path.ends_with("/LOG") || path.ends_with("/LOG.old");
+}
+
+bool is_log_file(const fs::path& path) {
+  return path.extension() == ".log" ||
+         (path.extension() == ".txt" && strings::contains(path.stem().string(), "log"));
+}
+
 // Beside a database file elsewhere, empty files are mere markers, and any log is a server's output.
 bool has_data(const fs::path& folder, const TargetManifest& manifest, bool has_database = false) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
        entry.increment(error)) {
     if (!entry->is_regular_file(error) || !may_hold_data(entry->path().filename())) continue;
-    if (has_database && (entry->file_size(error) == 0 || entry->path().extension() == ".log"))
-      continue;
+    if (has_database && (entry->file_size(error) == 0 || is_log_file(entry->path()))) continue;
     if (!is_from_manifest(entry->path(), manifest)) return true;
   }
   return static_cast<bool>(error);  // a folder that cannot be read may have some
@@ -105,7 +116,7 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
     std::error_code missing;
     if (!fs::exists(node / discarded_file_note, missing)) return;
     const std::string file = read_file(node / discarded_file_note);
-    const bool is_database = strings::contains_any(file, {".db", ".sqlite"});
+    const bool is_database = is_database_file(file);
     if ((is_store || is_database) && !has_data(node / "data", manifest, is_database))
       record.discarded_file = file;
   };

@@ -10,7 +10,8 @@ folders = {"tmp": "/tmp", "shm": "/dev/shm", "var": "/var/tmp", "tmp-database": 
 register_store.data = folders[sys.argv[2]] + "/store"
 os.makedirs(register_store.data, exist_ok=True)
 if sys.argv[2] == "tmp-database":
-    with open(f"{sys.argv[1]}/kv.log", "a") as log:
-        log.write("started\n")
+    for name in ("kv.log", "log.txt"):
+        with open(f"{sys.argv[1]}/{name}", "a") as log:
+            log.write("started\n")
     os.symlink("/dev/shm/kv.db", register_store.data + "/log")
 register_store.serve()
