@@ -17,26 +17,6 @@ std::string place(const std::string& file, int line, int column) {
 
 std::string with_hint(const std::string& hint) { return hint.empty() ? "" : "; " + hint; }
 
-// Letters added, left out or replaced, and neighbours swapped: what fingers do (optimal string
-// alignment, Damerau 1964).
-std::size_t edit_distance(const std::string& a, const std::string& b) {
-  std::vector<std::vector<std::size_t>> best(a.size() + 1, std::vector<std::size_t>(b.size() + 1));
-  for (std::size_t i = 0; i <= a.size(); ++i) {
-    for (std::size_t j = 0; j <= b.size(); ++j) {
-      if (i == 0 || j == 0) {
-        best[i][j] = i + j;
-        continue;
-      }
-      const std::size_t replaced = best[i - 1][j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1);
-      best[i][j] = std::min({best[i - 1][j] + 1, best[i][j - 1] + 1, replaced});
-      if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1]) {
-        best[i][j] = std::min(best[i][j], best[i - 2][j - 2] + 1);
-      }
-    }
-  }
-  return best[a.size()][b.size()];
-}
-
 }  // namespace
 
 UsageError::UsageError(std::string what_text, std::string hint_text, std::string file_name,
@@ -59,6 +39,24 @@ EnvironmentError::EnvironmentError(std::string action_text, std::string object_n
       object(std::move(object_name)),
       error(error_number),
       hint(std::move(hint_text)) {}
+
+std::size_t edit_distance(const std::string& a, const std::string& b) {
+  std::vector<std::vector<std::size_t>> best(a.size() + 1, std::vector<std::size_t>(b.size() + 1));
+  for (std::size_t i = 0; i <= a.size(); ++i) {
+    for (std::size_t j = 0; j <= b.size(); ++j) {
+      if (i == 0 || j == 0) {
+        best[i][j] = i + j;
+        continue;
+      }
+      const std::size_t replaced = best[i - 1][j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1);
+      best[i][j] = std::min({best[i - 1][j] + 1, best[i][j - 1] + 1, replaced});
+      if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1]) {
+        best[i][j] = std::min(best[i][j], best[i - 2][j - 2] + 1);
+      }
+    }
+  }
+  return best[a.size()][b.size()];
+}
 
 std::string nearest_word(const std::string& word, const std::vector<std::string>& known) {
   std::string best;

@@ -48,6 +48,9 @@ inline void assert_that(bool holds, const char* invariant) {
   if (!holds) throw std::logic_error(std::string("assertion failed: ") + invariant);
 }
 
+// Counts the letters that are added, left out or replaced, and the neighbors that are swapped
+// (optimal string alignment, Damerau 1964).
+std::size_t edit_distance(const std::string& a, const std::string& b);
 // Returns the entry of `known` that is closest to `word` by edit distance, or "" if none is close.
 std::string nearest_word(const std::string& word, const std::vector<std::string>& known);
 // Returns a hint for an unknown name: "did you mean `x`?" if one is close, else `otherwise`, or a

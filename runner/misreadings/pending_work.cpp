@@ -45,8 +45,9 @@ std::string explain_by_pending_work(const InvalidRun& run) {
   }
   // Reads rarely catch a job if the workers are fast, and few reads succeed under heavy faults.
   if (departures < (seen.size() < few || last.as_list().empty() ? 1 : min_departures)) return "";
-  return "rows left the list without a crash, and few or none remain, so either it holds the "
-         "jobs that wait, or its rows expire; have `client.read` return all finished work";
+  return "rows left the list without a crash, and few or none remain, so it holds the jobs that "
+         "wait or only its last page, or its rows expire; have `client.read` return all finished "
+         "work";
 }
 
 }  // namespace faultrig

@@ -104,6 +104,8 @@ std::string explain_by_first_column(const InvalidRun& run);
 // Returns advice if the anomaly disappears when results such as "order-17" are taken as their
 // numbers, and otherwise "".
 std::string explain_by_formatted_values(const InvalidRun& run);
+// Returns advice if every result is a number in Base64, and otherwise "".
+std::string explain_by_base64(const InvalidRun& run);
 // Returns advice if updates do not send the field that reads return, so that the server stores a
 // default, and otherwise "".
 std::string explain_by_ignored_field(const InvalidRun& run);

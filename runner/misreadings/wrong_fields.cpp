@@ -11,6 +11,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
+#include "harness/archives.hpp"
 #include "harness/run/operation_errors.hpp"
 #include "live/clients/listed_rows.hpp"
 #include "runner/misreadings/responses.hpp"
@@ -27,6 +28,12 @@ bool is_name_of_id(const std::string& path) {
 
 bool is_name_of_time(const std::string& path) {
   return strings::contains_any(strings::lower_case(path), {"created", "time", "date", "_at"});
+}
+
+bool is_name_of_place(const std::string& path) {
+  const std::string name = strings::lower_case(path.substr(path.rfind('.') + 1));
+  constexpr std::string_view names[] = {"shard", "node", "worker", "host", "server", "region"};
+  return strings::is_among(name, names);
 }
 
 // The operations as they would be if `client.answer` named this field. Empty unless that changes
@@ -132,9 +139,10 @@ std::string explain_by_other_field(const InvalidRun& run) {
     }
     for (const auto& [path, value] : example.fields) {
       // Nothing shows which field is an ID, and any row has a unique one.
-      const bool may_be_id = repeats > 2 * results.size() &&
-                             (is_name_of_id(path) || is_name_of_time(answer)) &&
-                             !is_name_of_id(answer);
+      const bool may_be_id =
+          repeats > 2 * results.size() &&
+          (is_name_of_id(path) || is_name_of_time(answer) || is_name_of_place(answer)) &&
+          !is_name_of_id(answer);
       if (path == answer || (returns_id && !may_be_id)) continue;
       const std::vector<Operation> operations = reading_field(path, responses, run);
       if (operations.empty() || tried++ >= max_readings) continue;
@@ -291,6 +299,27 @@ std::string explain_by_formatted_values(const InvalidRun& run) {
   return fmt::format(
       "there is no anomaly if results such as {} stand for their numbers; send and read the plain "
       "number",
+      shown(example.to_string()));
+}
+
+std::string explain_by_base64(const InvalidRun& run) {
+  Value example;
+  const auto is_encoded = [&](const Value& value) {
+    example = value;
+    const auto text = value.is_string() ? from_base64(value.as_string()) : std::nullopt;
+    return text && as_number_if_possible(Value(*text)).is_integer();
+  };
+  for (const Operation& read : run.copy_of_operations()) {
+    if ((read.f != "read" && read.f != "dequeue") || read.output.is_nil()) continue;
+    const bool is_list = read.output.is_list();
+    if (is_list ? !std::ranges::all_of(read.output.as_list(), is_encoded)
+                : !is_encoded(read.output))
+      return "";
+  }
+  if (example.is_nil()) return "";
+  return fmt::format(
+      "every result is a number in Base64, such as {}; ask for the raw value, or decode it in a "
+      "client program",
       shown(example.to_string()));
 }
 

@@ -2,10 +2,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
+#include "harness/errors.hpp"
 #include "runner/misreadings/responses.hpp"
 
 namespace faultrig {
@@ -26,6 +28,40 @@ bool is_redirect_response(const SuccessResponse& response) {
   return words.size() > 1 && words[1].starts_with('3');
 }
 
+// The names in the path and query of a request. Those of methods, such as /get and /set, differ on
+// purpose.
+std::set<std::string> names_in_target(const InvalidRun& run, const std::string& f) {
+  const std::string request = run.client().text(f, "");
+  const auto words = strings::words(request);
+  const auto target =
+      std::ranges::find_if(words, [](std::string_view word) { return word.starts_with('/'); });
+  std::set<std::string> names;
+  if (target == words.end()) return names;
+  for (const std::string_view name : strings::words(*target, "/?&=")) {
+    if (name.size() >= 2 && !name.starts_with('{') && name != "get") names.emplace(name);
+  }
+  return names;
+}
+
+// Describes two names that differ by one slip, if only one request has each; otherwise "".
+std::string typo_between(const InvalidRun& run, const std::string& update,
+                         const std::string& read) {
+  const std::set<std::string> of_update = names_in_target(run, update);
+  const std::set<std::string> of_read = names_in_target(run, read);
+  for (const std::string& written : of_update) {
+    for (const std::string& asked : of_read) {
+      if (of_read.contains(written) || of_update.contains(asked) ||
+          edit_distance(written, asked) > 1)
+        continue;
+      return fmt::format(
+          "its request has `{}` where `client.{}` has `{}`; unless that is a typo, the system "
+          "keeps no updates",
+          shown(written), read, shown(asked));
+    }
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string explain_by_unseen_updates(const InvalidRun& run) {
@@ -44,6 +80,8 @@ std::string explain_by_unseen_updates(const InvalidRun& run) {
       cause = fmt::format(
           "it goes straight to the database; check that `client.{}` has the same key or table",
           read);
+    } else if (is_http) {
+      cause = typo_between(run, f, read);
     }
     if (!cause.empty()) return fmt::format("no `{}` had a visible effect, and {}", f, cause);
   }

@@ -1,4 +1,5 @@
 """A correct API that says everything with status 200. The modes add habits and bugs."""
+import base64
 import itertools
 import sys
 import threading
@@ -17,6 +18,8 @@ def register(method, key, *numbers):
     if method == "GET":
         if old is not None and ("decimal" in modes or "euros" in modes):
             old = f"{old}.00" if "decimal" in modes else f"{old} EUR"
+        if old is not None and "base64" in modes:
+            old = base64.b64encode(b"%d" % old).decode()
         if old is None and "false" in modes:
             old = False
         return 200, {"value": old, "version": next(ids), "deleted": key in deleted}
@@ -83,7 +86,7 @@ def act(method, action, numbers):
             return 404, {"error": "no such account"}
         return transfer(*numbers) if numbers else (200, accounts)
     if action == "invoices":
-        return 200, {"number": next(ids), "created": int(time.time())}
+        return 200, {"number": next(ids), "created": int(time.time()), "shard": 1}
     if action == "likes":
         likes.extend([1 if "ignores-amount" in modes else number for number in numbers])
         total = {"value": 500 + sum(likes), "version": len(likes)}
@@ -99,6 +102,8 @@ def act(method, action, numbers):
         return 200, {}
     if action == "batch":
         return 200, [queue.pop(0) for _ in queue[:3]]
+    if action == "keys" and "drops" in modes and method != "GET" or action == "kyes":
+        return 200, {}
     if action == "keys":
         return register(method, *numbers)
     if action == "acquire":

@@ -11,7 +11,7 @@ expect_output 'seems to have pages'
 orders 1 stuck-after-20 --duration 3s --set workload.within_ms=1000
 expect_output 'grew longer'
 orders 2 last-page --duration 4s --set workload.within_ms=1000 --set workload.read_weight=20
-expect_output 'seems to show only its last page'
+expect_output 'only its last page'
 # A counter may count the rows of one page.
 sed -i 's/^workloads = .*/workloads = ["counter"]/; s|/user-{element}||; s/^answer = .*/answer = "count"/' applications/orders.toml
 orders 2 count-to-20 --rate 50 --set workload.quiet_ms=100 --set workload.within_ms=1000
