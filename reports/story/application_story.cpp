@@ -317,7 +317,7 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
   const RequestHistory request(finding);
   const Operation& first = request.attempts.front();
   chapter.steps.clear();
-  chapter.when = "at " + seconds(first.invoke_time);
+  chapter.when = "first sent at " + seconds(first.invoke_time);
   // These clients retry on purpose.
   std::erase_if(chapter.false_alarms,
                 [](const FalseAlarm& doubt) { return doubt.topic == "Client retries"; });

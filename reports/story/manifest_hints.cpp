@@ -431,8 +431,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
       return faults.empty() || ended_at(operation) < faults.front().started;
     };
     if (!std::ranges::all_of(broken->findings.front().operations, precedes_faults)) return "";
-    return "No fault was needed. Either the system counts wrongly, or the requests under [client] "
-           "have a wrong field or query.";
+    return "No fault was needed. Either the system's count is wrong or stale, or the requests "
+           "under [client] have a wrong field or query.";
   }
   if (verdict.checker == checks::invariants && is_query_broken_without_faults(*report.record)) {
     if (has_leftover_rows(*report.record)) {
