@@ -244,18 +244,22 @@ Interruptions kills_while_busy(const BackgroundWorkers& workers) {
   return faults;
 }
 
-// Injects the faults and then sets the clocks ahead. Returns whether all jobs that the faults left
-// behind then arrived, or nothing if there were none or the run was incomplete.
+struct ArrivalsAroundJump {
+  Arrivals arrivals;
+  Time jumped{};
+};
+
+// Injects the faults and then sets the clocks ahead. Returns nothing if the run was incomplete.
 //
 // Some queues look for expired leases only when a worker starts, so the workers are restarted after
 // the jump. They are also restarted before it, so that a restart alone explains nothing.
-std::optional<bool> arrives_with_clocks_ahead(Interruptions before,
-                                              const std::vector<NodeName>& workers,
-                                              const RunPlan& plain,
-                                              const MissingWorkControls::MakeRun& make) {
+std::optional<ArrivalsAroundJump> run_with_clocks_ahead(const Interruptions& before,
+                                                        const std::vector<NodeName>& workers,
+                                                        const RunPlan& plain,
+                                                        const MissingWorkControls::MakeRun& make) {
   constexpr milliseconds restart_delay = std::chrono::seconds(2);
   const milliseconds restart = before.healed + restart_delay, jump_at = restart + before.wait;
-  std::vector<Options> script = std::move(before.script);
+  std::vector<Options> script = before.script;
   restart_at(restart, workers, script);
   Options& jump = script.emplace_back(script_step_of("clock-jump", jump_at, advanced_period));
   jump.set("offset_ms", clock_advance.count());
@@ -269,8 +273,18 @@ std::optional<bool> arrives_with_clocks_ahead(Interruptions before,
   const auto faults = control.run.record.faults | std::views::reverse;
   const auto last_jump = std::ranges::find(faults, "clock-jump", &FaultRecord::kind);
   if (!is_complete(control) || last_jump == faults.end()) return {};
-  const Time jumped = last_jump->started;
-  const Arrivals arrivals = arrivals_in(control);
+  return ArrivalsAroundJump{arrivals_in(control), last_jump->started};
+}
+
+// Returns whether all jobs that the faults left behind arrived once the clocks were ahead, or
+// nothing if there were none or the run was incomplete.
+std::optional<bool> arrives_with_clocks_ahead(const Interruptions& before,
+                                              const std::vector<NodeName>& workers,
+                                              const RunPlan& plain,
+                                              const MissingWorkControls::MakeRun& make) {
+  const auto control = run_with_clocks_ahead(before, workers, plain, make);
+  if (!control) return {};
+  const auto& [arrivals, jumped] = *control;
   // A job was left behind if one that came well after it was done before the jump.
   Time newest_done{};
   for (const Arrivals::Request& request : arrivals.requests) {
@@ -284,6 +298,61 @@ std::optional<bool> arrives_with_clocks_ahead(Interruptions before,
     have_all_arrived = have_all_arrived.value_or(true) && request.arrived.has_value();
   }
   return have_all_arrived;
+}
+
+// When the newest request that has arrived was sent.
+Time last_progress(const Arrivals& arrivals) {
+  Time last{};
+  for (const Arrivals::Request& request : arrivals.requests) {
+    if (request.arrived) last = request.accepted;
+  }
+  return last;
+}
+
+// The nodes that call other services, and were killed after the work had last made progress. A new
+// process that does no work may be waiting for the lease of its predecessor.
+std::vector<NodeName> restarted_in_vain(const RunRecord& record, const Arrivals& arrivals,
+                                        const TargetManifest& manifest) {
+  const Time stopped = last_progress(arrivals);
+  const bool has_workers = !workers_to_restart(manifest).nodes.empty();
+  std::set<NodeName> nodes;
+  for (const FaultRecord& fault : record.faults) {
+    if (!fault.took_effect || (fault.family != "kill" && fault.family != "power") ||
+        fault.started < stopped)
+      continue;
+    for (const NodeName& node : fault.targets) {
+      const Service* const service = service_of_node(manifest, node);
+      if (service != nullptr &&
+          (has_workers ? is_background_worker(manifest, *service) : !service->depends_on.empty()))
+        nodes.insert(node);
+    }
+  }
+  return {nodes.begin(), nodes.end()};
+}
+
+// Restarts the nodes, and returns whether all work then stops until the clocks are set ahead.
+bool resumes_with_clocks_ahead(const std::vector<NodeName>& nodes, const RunRecord& record,
+                               const Arrivals& original, const RunPlan& plain,
+                               const MissingWorkControls::MakeRun& make) {
+  const Duration stopped = last_progress(original) - record.ready.value_or(Time{});
+  const Interruptions restart{
+      {},
+      std::clamp(std::chrono::ceil<milliseconds>(stopped), recovery_period, min_fault_period),
+      ordinary_lease,
+      "that restarts the workers, and then lets their leases expire"};
+  const auto control = run_with_clocks_ahead(restart, nodes, plain, make);
+  if (!control) return false;
+  bool has_resumed = false;
+  for (const Arrivals::Request& request : control->arrivals.requests) {
+    if (!request.arrived) continue;
+    if (*request.arrived >= control->jumped) {
+      has_resumed = true;
+    } else if (*request.arrived > control->jumped - ordinary_lease + recovery_period ||
+               request.accepted > control->jumped - ordinary_lease) {
+      return false;
+    }
+  }
+  return has_resumed;
 }
 
 // Returns the warning about a one-shot job if the work stopped with it, before any fault.
@@ -344,6 +413,23 @@ std::string MissingWorkControls::cause_of_refusals(const Trial& trial, const Run
       shown(error_for_users(cached->second)));
 }
 
+std::string MissingWorkControls::cause_of_stall(const Trial& trial, const RunPlan& plain,
+                                                const TargetManifest& manifest,
+                                                const MakeRun& make) {
+  const RunRecord& record = trial.run.record;
+  if (!is_job_workload(record.plan) || record.plan.workload_options.has("within_ms")) return "";
+  const Arrivals arrivals = arrivals_in(trial);
+  const std::vector<NodeName> nodes = restarted_in_vain(record, arrivals, manifest);
+  if (nodes.empty()) return "";
+  if (!has_exclusive_lease_)
+    has_exclusive_lease_ = resumes_with_clocks_ahead(nodes, record, arrivals, plain, make);
+  if (!*has_exclusive_lease_) return "";
+  return "a restarted worker seems to wait for its predecessor's lease, since the work in a "
+         "control "
+         "run resumed once its clocks were 13 hours ahead; shorten the lease, or set "
+         "`workload.within_ms`";
+}
+
 std::optional<Trial> MissingWorkControls::repeat_if_unpaged(const Trial& trial,
                                                             const RunPlan& plain,
                                                             const MakeRun& make) {
@@ -374,8 +460,12 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   const Arrivals arrivals = arrivals_in(trial);
   if (std::string cause = finished_worker(trial.run.record, arrivals); !cause.empty()) return cause;
   const std::lock_guard lock(mutex_);
-  if ((may_have_pages || arrivals.has_only_one()) && arrivals.has_stopped() &&
-      !arrivals.has_lost_elements) {
+  const bool has_stalled = arrivals.has_stopped() && !arrivals.has_lost_elements;
+  if (has_stalled) {
+    std::string cause = cause_of_stall(trial, plain, manifest, make);
+    if (!cause.empty()) return cause;
+  }
+  if ((may_have_pages || arrivals.has_only_one()) && has_stalled) {
     if (!is_cap_.contains(arrivals.max_length)) {
       is_cap_[arrivals.max_length] = length_after_restart(trial, arrivals, plain, make).is_same;
     }
@@ -422,7 +512,7 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
 
 bool MissingWorkControls::has_long_lease() {
   const std::lock_guard lock(mutex_);
-  return has_long_lease_.value_or(false);
+  return has_long_lease_.value_or(false) || has_exclusive_lease_.value_or(false);
 }
 
 }  // namespace faultrig

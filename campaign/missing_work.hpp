@@ -57,12 +57,16 @@ class MissingWorkControls {
  private:
   // Does the work of `harmless_cause` for refused updates, by repeating the run without faults.
   std::string cause_of_refusals(const Trial& trial, const RunPlan& plain, const MakeRun& make);
+  // The same for work that has stopped although a worker was restarted. The caller holds `mutex_`.
+  std::string cause_of_stall(const Trial& trial, const RunPlan& plain,
+                             const TargetManifest& manifest, const MakeRun& make);
 
   std::mutex mutex_;  // is held during a control run
   // for each length at which a list stopped, whether it is a page size
   std::map<std::size_t, bool> is_cap_;
-  std::optional<bool> shows_last_page_;  // unset until a control run has decided it
-  std::optional<bool> has_long_lease_;   // unset until a control run has decided it
+  std::optional<bool> shows_last_page_;      // unset until a control run has decided it
+  std::optional<bool> has_long_lease_;       // unset until a control run has decided it
+  std::optional<bool> has_exclusive_lease_;  // likewise, for one that holds up all work
   int lease_runs_ = 0;
   // Maps an error, without its digits, to the error with which the control run's updates were
   // finally refused, or to an empty string if they were not.

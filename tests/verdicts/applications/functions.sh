@@ -30,3 +30,13 @@ nemesis.script = [{ at_ms = 2000, fault = "pause-one", for_ms = 300, targets = [
 END
   expect_exit "$1" faultrig run --plan plan.toml
 }
+
+# restarted_worker EXIT_CODE MODE: runs the job queue, and kills its worker once.
+restarted_worker() {
+  cat >plan.toml <<END
+run = { target = "./applications/jobs.toml", duration_ms = 6000, rate = 10, seed = 1 }
+target.mode = "$2"
+nemesis.script = [{ at_ms = 3000, fault = "kill-one", for_ms = 300, targets = ["worker"] }]
+END
+  expect_exit "$1" faultrig run --plan plan.toml
+}

@@ -86,6 +86,17 @@ if sys.argv[1] == "worker":
     if sys.argv[2] == "misconfigured":
         time.sleep(2)
         raise ImportError("no module named tasks")
+    if sys.argv[2] == "singleton":  # each process holds the queue for an hour from its start
+        if os.path.exists("held-until"):
+            until = float(open("held-until").read())
+            while time.time() < until:
+                time.sleep(0.2)
+        with open("held-until", "w") as lease:
+            print(time.time() + 3600, file=lease)
+    if sys.argv[2] == "works-until-restarted":
+        if os.path.exists("started"):
+            threading.Event().wait()
+        open("started", "w").close()
     work(sys.argv[2])
 if sys.argv[1] == "api":
     serve(lambda _, path: (200, call(path)))
