@@ -32,6 +32,8 @@ constexpr int max_rejections = 4;
 constexpr int max_rejections_with_worker = 20;
 // An eventual invariant may wait for a lease of a minute to expire, and for a backlog to drain.
 constexpr Duration default_idle_time = std::chrono::seconds(75);
+// After faults, a queue may look for expired leases only once a minute, and then retry later.
+constexpr Duration idle_time_after_faults = std::chrono::minutes(3);
 constexpr Duration max_drain_time = std::chrono::minutes(10);
 
 Duration time_to_settle(const RunPlan& plan) {
@@ -65,6 +67,13 @@ bool states_idle_time(const RunPlan& plan) {
 bool states_deadline(const RunPlan& plan) {
   return (plan.workload_options.has("within_ms") && !states_idle_time(plan)) ||
          plan.settle != RunPlan().settle;
+}
+
+bool has_faults(const RunPlan& plan) { return !plan.faults.empty() || !plan.fault_script.empty(); }
+
+Duration max_idle_time(const RunPlan& plan) {
+  if (states_idle_time(plan)) return time_to_settle(plan);
+  return has_faults(plan) ? idle_time_after_faults : default_idle_time;
 }
 
 // Such as SELECT count(*) FROM orders, which returns a row whatever the table holds.
@@ -114,9 +123,9 @@ class SqlInvariantWatch final : public RunObserver {
  public:
   SqlInvariantWatch(const TargetManifest& manifest, const RunPlan& plan, ClientNetwork& network)
       : settle_(time_to_settle(plan)),
-        max_idle_time_(states_idle_time(plan) ? settle_ : default_idle_time),
+        max_idle_time_(max_idle_time(plan)),
         has_deadline_(states_deadline(plan)),
-        has_faults_(!plan.faults.empty() || !plan.fault_script.empty()),
+        has_faults_(has_faults(plan)),
         has_worker_(has_background_worker(manifest)) {
     const auto run = std::make_shared<ClientRun>();
     for (const SqlInvariant& invariant : manifest.invariants) {
