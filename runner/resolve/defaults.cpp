@@ -300,6 +300,30 @@ void refuse_copied_template(const TargetManifest& manifest, const RunPlan& plan)
                      "check its method and its path");
 }
 
+bool sends_cas(const TargetManifest& manifest, const RunPlan& plan) {
+  return plan.workload == "register" && std::ranges::count(manifest.lacks, "cas") == 0 &&
+         plan.workload_options.integer("cas_weight", 1, 0, INT64_MAX) > 0;
+}
+
+// A server ignores a condition that it does not get, and would seem to accept every `cas`.
+void refuse_unconditional_cas(const TargetManifest& manifest, const RunPlan& plan) {
+  const Options client = live::merged_client_options(manifest.client, plan.client_options);
+  if (!uses_field(manifest, plan, "cas", "from") && !uses_field(manifest, plan, "cas", "etag")) {
+    throw client.error("cas", "`client.cas` uses neither {from} nor {etag}",
+                       "the server must know what to compare");
+  }
+  const auto headers = client.entries().find("cas_headers");
+  if (headers == client.entries().end() || !headers->second.value.is_map()) return;
+  for (const auto& [name, value] : headers->second.value.as_map()) {
+    const std::string header = strings::lower_case(name);
+    if (strings::contains(value.to_string(), "{etag}") &&
+        (header == "if-none-match" || edit_distance(header, "if-match") == 1)) {
+      throw client.error("cas_headers", fmt::format("the header `{}` has the {{etag}}", name),
+                         "did you mean `If-Match`?");
+    }
+  }
+}
+
 // Without its key or value, a request would make a correct system look wrong.
 void fit_to_templates(const TargetManifest& manifest, RunPlan& plan) {
   if (!plan.workload_script.empty()) return;
@@ -323,10 +347,15 @@ void fit_to_templates(const TargetManifest& manifest, RunPlan& plan) {
   if (plan.workload == "lock") return expect("acquire", "key");
   if (plan.workload != "register" && plan.workload != "cache") return;
   expect("write", "value");
+  if (sends_cas(manifest, plan)) {
+    expect("cas", "to");
+    refuse_unconditional_cas(manifest, plan);
+  }
   Options& options = plan.workload_options;
   if (options.has("keys") || options.has("hot_key")) return;
   if (uses_field(manifest, plan, "read", "key") || uses_field(manifest, plan, "write", "key")) {
     for (const char* operation : {"read", "write"}) expect(operation, "key");
+    if (sends_cas(manifest, plan)) expect("cas", "key");
     return;
   }
   options.set("keys", 1);  // the system has a single value
