@@ -254,6 +254,13 @@ void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients) {
   }
 }
 
+void doubt_reused_etag(JudgedRun& run, const live::ClientRun& clients) {
+  if (run.judgement.validity != Validity::valid || clients.reused_etag.empty()) return;
+  doubt_activity(run, fmt::format("{}, so an outdated `cas` could succeed; a strong ETag must "
+                                  "change with the value, also across restarts",
+                                  printable(clients.secrets.masked(clients.reused_etag), 200)));
+}
+
 void warn_of_blind_spots(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
   if (run.judgement.validity != Validity::valid || !plan.has_own_manifest()) return;

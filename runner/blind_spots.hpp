@@ -15,4 +15,7 @@ void warn_of_blind_spots(JudgedRun& run);
 // has more of them than it had attempts that did not succeed.
 void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients);
 
+// Makes a valid run unknown if reads showed one ETag with two values of a key.
+void doubt_reused_etag(JudgedRun& run, const live::ClientRun& clients);
+
 }  // namespace faultrig

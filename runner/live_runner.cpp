@@ -192,6 +192,7 @@ class LiveRunner final : public InProcessRunner {
     if (has_user_setup(plan, experiment.manifest)) note_missing_accounts(run);
     warn_of_blind_spots(run);
     doubt_marked_rows(run, *clients);
+    doubt_reused_etag(run, *clients);
     RunCosts& costs = *run.record.costs;
     costs.judging = std::chrono::steady_clock::now() - start;
     const auto operations = run.history.operations();

@@ -72,6 +72,7 @@ struct ClientRun {
   bool lists_failed_work = false;    // in the latest list, some element has only a row that failed
   bool has_read_empty_list = false;  // some server has sent `[]`
   std::vector<MarkedRow> marked_rows;  // those that were left out of the latest list
+  std::string reused_etag;  // describes the first one that reads showed with two values of a key
 
   // Returns whether a rejected handshake or login would now count as a configuration error, as it
   // does before the first fault.

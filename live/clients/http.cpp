@@ -151,7 +151,8 @@ class HttpConversation final : public ProtocolSession {
     // The ETag also changes when the same value is written again, so this says nothing of the
     // value.
     if (is_conditional && meaning_of(answer) == ResponseClass::differs) {
-      co_return obstacle.value_or(rejection(ErrorCode::txn_conflict, answer));
+      co_return rejection(obstacle ? ErrorCode::precondition_failed : ErrorCode::txn_conflict,
+                          answer);
     }
     Value result = answer_of(type, answer);
     if (type == "read") remember_etag(body, result.field_or_nil("value"), answer.etag);
@@ -295,7 +296,13 @@ class HttpConversation final : public ProtocolSession {
 
   void remember_etag(const Value& body, const Value& value, const std::string& etag) const {
     if (templates_->etags == nullptr || value.is_nil()) return;
-    templates_->etags->remember(body.field_or_nil("key"), unquoted_integer(value), etag);
+    const Value& key = body.field_or_nil("key");
+    const std::optional<Value> other =
+        templates_->etags->remember(key, unquoted_integer(value), etag);
+    if (!other || !settings_.run->reused_etag.empty()) return;
+    settings_.run->reused_etag =
+        fmt::format("key {} had the ETag {} both with {} and with {}", key.to_string(), etag,
+                    other->to_string(), value.to_string());
   }
 
   // The ETag that the expected value had before it was replaced, or "". A correct server accepts it
@@ -315,7 +322,7 @@ class HttpConversation final : public ProtocolSession {
                        read);
     }
     if (unquoted_integer(value_in(read.body, "read")) != body.field_or_nil("from")) {
-      return error_response_body(ErrorCode::precondition_failed, "the current value is different");
+      return error_response_body(ErrorCode::precondition_failed, "its read showed another value");
     }
     if (!read.etag.empty() && !read.etag.starts_with("W/")) return std::nullopt;
     const std::string cause =

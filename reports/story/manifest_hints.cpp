@@ -300,7 +300,10 @@ bool accepts_every_cas(std::span<const Operation> operations) {
   for (const Operation& operation : operations) {
     if (operation.f != "cas") continue;
     const std::string error = operation.error.value_or("");
-    if (error_prefix(error) == "precondition-failed" || http_status_in(error) / 100 == 2)
+    // With ETags, the client itself declines a request whose value it has read to be different.
+    if (error.ends_with("its read showed another value")) continue;
+    if (error_prefix(error) == "precondition-failed" || http_status_in(error) == 412 ||
+        http_status_in(error) / 100 == 2)
       return false;
     accepted += operation.outcome == Outcome::ok ? 1 : 0;
   }

@@ -211,6 +211,15 @@ TEST(HttpEtag, is_remembered_by_key_and_value_up_to_a_limit) {
   EXPECT_EQ(etags.find(1, 1), "");
 }
 
+TEST(HttpEtag, must_not_stand_for_two_values_of_a_key) {
+  SeenEtags etags;
+  EXPECT_EQ(etags.remember(0, 7, "\"a\""), std::nullopt);
+  EXPECT_EQ(etags.remember(0, 7, "\"b\""), std::nullopt);
+  EXPECT_EQ(etags.remember(1, 8, "\"a\""), std::nullopt);
+  EXPECT_EQ(etags.remember(0, 7, "\"a\""), std::nullopt);
+  EXPECT_EQ(etags.remember(0, 8, "\"a\""), Value(7));
+}
+
 TEST(HttpEtag, stops_the_run_before_the_first_fault_if_it_is_weak) {
   EXPECT_THROW(EtagCas({tagged(7, "W/\"a\"")}, true), EnvironmentError);
 }
