@@ -36,6 +36,7 @@ restarted_worker() {
   cat >plan.toml <<END
 run = { target = "./applications/jobs.toml", duration_ms = 6000, rate = 10, seed = 1 }
 target.mode = "$2"
+workload.whole_reads = true
 nemesis.script = [{ at_ms = 3000, fault = "kill-one", for_ms = 300, targets = ["worker"] }]
 END
   expect_exit "$1" faultrig run --plan plan.toml
