@@ -425,8 +425,7 @@ std::string MissingWorkControls::cause_of_stall(const Trial& trial, const RunPla
     has_exclusive_lease_ = resumes_with_clocks_ahead(nodes, record, arrivals, plain, make);
   if (!*has_exclusive_lease_) return "";
   return "a restarted worker seems to wait for its predecessor's lease, since the work in a "
-         "control "
-         "run resumed once its clocks were 13 hours ahead; shorten the lease, or set "
+         "control run resumed once its clocks were 13 hours ahead; shorten the lease, or set "
          "`workload.within_ms`";
 }
 

@@ -294,11 +294,16 @@ class HttpConversation final : public ProtocolSession {
     return printable(page ? "[HTML] " + *page : masked);
   }
 
+  // An ETag belongs to a URL, so another node may use the same one for another value.
+  Value resource_of(const Value& body) const {
+    return Value::list({wire_.node(), body.field_or_nil("key")});
+  }
+
   void remember_etag(const Value& body, const Value& value, const std::string& etag) const {
     if (templates_->etags == nullptr || value.is_nil()) return;
     const Value& key = body.field_or_nil("key");
     const std::optional<Value> other =
-        templates_->etags->remember(key, unquoted_integer(value), etag);
+        templates_->etags->remember(resource_of(body), unquoted_integer(value), etag);
     if (!other || !settings_.run->reused_etag.empty()) return;
     settings_.run->reused_etag =
         fmt::format("key {} had the ETag {} both with {} and with {}", key.to_string(), etag,
@@ -310,7 +315,7 @@ class HttpConversation final : public ProtocolSession {
   std::string outdated_etag(const Value& cas, const Value& obstacle) const {
     const auto code = static_cast<ErrorCode>(obstacle.integer_or("code", 0));
     return code == ErrorCode::precondition_failed
-               ? templates_->etags->find(cas.field_or_nil("key"), cas.field_or_nil("from"))
+               ? templates_->etags->find(resource_of(cas), cas.field_or_nil("from"))
                : "";
   }
 
