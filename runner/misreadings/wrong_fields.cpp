@@ -307,7 +307,7 @@ std::string explain_by_base64(const InvalidRun& run) {
   const auto is_encoded = [&](const Value& value) {
     example = value;
     const auto text = value.is_string() ? from_base64(value.as_string()) : std::nullopt;
-    return text && as_number_if_possible(Value(*text)).is_integer();
+    return text && !text->empty() && text->find_first_not_of("0123456789") == std::string::npos;
   };
   for (const Operation& read : run.copy_of_operations()) {
     if ((read.f != "read" && read.f != "dequeue") || read.output.is_nil()) continue;
