@@ -86,6 +86,9 @@ if sys.argv[1] == "worker":
     if sys.argv[2] == "misconfigured":
         time.sleep(2)
         raise ImportError("no module named tasks")
+    if sys.argv[2] == "deep-stack":
+        time.sleep(2)
+        sys.exit("w.rb:1: wrong password (RuntimeError)" + "\n\tfrom w.rb:2" * 8)
     if sys.argv[2] == "singleton":  # each process holds the queue for an hour from its start
         if os.path.exists("held-until"):
             until = float(open("held-until").read())

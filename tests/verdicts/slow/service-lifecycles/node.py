@@ -39,8 +39,6 @@ if name.startswith("api"):
         threading.Timer(1.5, os._exit, [1]).start()
     serve(forward)
 threading.Thread(target=serve, args=[keep], daemon=True).start()
-if mode == "deep-stack":
-    sys.exit("w.rb:1: wrong password (RuntimeError)" + "\n\tfrom w.rb:2" * 8)
 if is_restarted and mode == "unset-later":
     print(os.environ["MAIL_HOST"])
 if is_restarted and mode == "poisoned" and not os.path.exists("taken"):

@@ -8,8 +8,6 @@ run() {  # run EXIT_CODE MODE [a line for the sidecar's table]
 run 0 recycles 'port = 8080'
 run 2 resets 'restart = false'
 expect_output 'before a job had finished'
-run 3 deep-stack
-expect_output 'ends with: w.rb:1: wrong password'
 run 2 unset
 expect_output 'check its .environment.'
 run 2 unset-later
@@ -26,7 +24,7 @@ expect_output 'write queue is full'
 run 1 reads-hang
 expect_output 'api-1 had served before'
 run 1 dies-again
-expect_output 'api-1 cannot start'
+expect_output 'api-1 does not stay up'
 
 cat >target.toml <<'END'
 name = "temporary"
