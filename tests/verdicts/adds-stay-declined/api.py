@@ -23,6 +23,8 @@ def route(method, _, order):
         return 200, True
     if status != 200:
         return status, "no"
+    if len(orders) >= int(sys.argv[3]):
+        return 409, "no"
     print(order, file=journal)
     orders.add(order)
     return 200, True
