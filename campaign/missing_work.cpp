@@ -228,10 +228,11 @@ BackgroundWorkers workers_to_restart(const TargetManifest& manifest) {
 // A kill rarely hits a job of a millisecond, so a slow link first makes every job take longer.
 Interruptions kills_while_busy(const BackgroundWorkers& workers) {
   constexpr int kills = 8, delay_ms = 100;
-  constexpr milliseconds slow_period = std::chrono::seconds(1);
   Interruptions faults{{}, {}, ordinary_lease, "that kills the workers while they are busy"};
   for (int i = 0; i < kills; ++i) {
     faults.healed += milliseconds(2'500 + 500 * i);  // some workers are slow to start
+    // With one period for all kills, each would meet a steady worker at the same point of its loop.
+    const milliseconds slow_period(1'000 + 130 * i);
     if (!workers.links.empty()) {
       Options& slow = faults.script.emplace_back(
           script_step_of("link-slow", faults.healed - slow_period, slow_period + worker_downtime));
