@@ -110,6 +110,13 @@ TEST(HttpOutcomes, an_error_in_the_body_is_no_success) {
   }
 }
 
+ClientSettings etag_settings(const LoopbackServer& server) {
+  return with_options(
+      settings_for(server),
+      R"({"read": "GET /{key}", "cas": "PUT /{key} {to}", "cas_headers": {"If-Match": "{etag}"},
+          "answer": "v"})");
+}
+
 // Compares and sets against these responses; an empty one closes the connection instead.
 struct EtagCas {
   explicit EtagCas(const std::vector<std::string>& responses, bool is_before_faults = false) {
@@ -121,10 +128,7 @@ struct EtagCas {
       }
       peer.wait_for_end();
     });
-    const ClientSettings settings = with_options(
-        settings_for(server),
-        R"({"read": "GET /{key}", "cas": "PUT /{key} {to}", "cas_headers": {"If-Match": "{etag}"},
-            "answer": "v"})");
+    const ClientSettings settings = etag_settings(server);
     settings.run->is_setup_suspect = [is_before_faults] { return is_before_faults; };
     settings.run->on_http = [this](bool is_request, std::string_view text) {
       if (is_request) sent.emplace_back(text);
@@ -178,10 +182,7 @@ std::string outdated_cas(int status) {
     }
     peer.wait_for_end();
   });
-  const ClientSettings settings = with_options(
-      settings_for(server),
-      R"({"read": "GET /{key}", "cas": "PUT /{key} {to}", "cas_headers": {"If-Match": "{etag}"},
-          "answer": "v"})");
+  const ClientSettings settings = etag_settings(server);
   std::string last_request;
   settings.run->on_http = [&](bool is_request, std::string_view text) {
     if (is_request) last_request = text;
