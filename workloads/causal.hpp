@@ -32,7 +32,7 @@ struct CausalRegisterLoadOptions {
   int stray_percent = 0;
   // A hot key hides a lost write, because the next one replaces it. So every fourth write of a
   // worker, but at most one in this time, goes to a cold key, which only it writes, and only twice.
-  // Zero: there are no cold keys.
+  // The very first write has a key to itself. Zero: there are no cold keys.
   Duration cold_write_gap{};
 };
 

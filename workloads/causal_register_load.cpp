@@ -62,6 +62,8 @@ class CausalRegisterLoad {
   std::optional<std::int64_t> cold_key(WorkerId worker, Time now) {
     constexpr int hot_writes_between = 3;
     if (options_.cold_write_gap == Duration{}) return std::nullopt;
+    // The first is never written again, so it shows a store that loses everything early on.
+    if (next_cold_key_ == options_.keys) return next_cold_key_++;
     ColdKeys& own = cold_[worker];
     if (own.hot_writes++ < hot_writes_between || now < own.not_before) return std::nullopt;
     own.hot_writes = 0;

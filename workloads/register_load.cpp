@@ -71,6 +71,12 @@ class RegisterLoad : public Generator {
                             : event.value;
     if (!seen.is_integer()) return;
     const auto live = std::ranges::find(live_, event.key->as_integer(), &LiveKey::key);
+    if (live != live_.end() && event.f == "write" &&
+        std::exchange(options_.retires_first_key, false)) {
+      *live = LiveKey{next_key_++, 0, 1, std::nullopt};
+      if (options_.reread_after > Duration{}) reread_later(event.key->as_integer(), event.time);
+      return;
+    }
     if (live == live_.end() || live->seen == seen.as_integer()) return;
     live->replaced = std::exchange(live->seen, seen.as_integer());
   }

@@ -37,6 +37,17 @@ TEST(CausalRegister, ACorrectStoreIsValidAndIsReadAndWritten) {
   }
 }
 
+TEST(CausalRegister, TheFirstDurableWriteIsNeverOverwritten) {
+  RunPlan plan = causal_plan();
+  plan.backend = "local";
+  plan.workload_options.set("durable_writes", true);
+  Workload workload = make_workload(plan);
+  std::vector<Event> writes = invocations(run(plan, workload));
+  std::erase_if(writes, [](const Event& event) { return event.f != "write"; });
+  ASSERT_GT(writes.size(), 100u);
+  EXPECT_EQ(std::ranges::count(writes, writes.front().key, &Event::key), 1);
+}
+
 // So that a read names the write that it saw.
 TEST(CausalRegister, NoValueIsWrittenTwiceInARun) {
   Workload workload = make_workload(causal_plan());
