@@ -517,8 +517,12 @@ void ControlRuns::review_setup(Trial& trial) {
 
 void ControlRuns::review_missing_work(Trial& trial) {
   RunResult& result = trial.result;
+  // Invariants get controls of their own only if nothing else makes the run invalid.
   const auto finding = std::ranges::find_if(result.findings, [&](const Finding& candidate) {
-    return is_about_missing_work(candidate, trial.run.record);
+    return is_about_missing_work(candidate, trial.run.record) &&
+           std::ranges::all_of(result.findings, [&](const Finding& other) {
+             return candidate.check != checks::invariants || other.check == checks::invariants;
+           });
   });
   if (finding == result.findings.end()) return;
   bool was_interrupted = false;
@@ -555,7 +559,8 @@ void ControlRuns::review_missing_work(Trial& trial) {
   }
   // The row of a leased job also keeps an eventual invariant from holding.
   const std::vector<BrokenInvariant>& broken = trial.run.record.broken_invariants;
-  if (missing_work_.has_long_lease() && std::ranges::all_of(broken, remaining_rows) &&
+  if ((explained.check == checks::invariants || missing_work_.has_long_lease()) &&
+      std::ranges::all_of(broken, remaining_rows) &&
       std::erase_if(result.findings,
                     [](const Finding& other) { return other.check == checks::invariants; }) > 0) {
     reasons.emplace(checks::invariants, "the rows that remain may be those of the leased jobs");

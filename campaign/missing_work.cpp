@@ -16,6 +16,7 @@
 #include "checkers/invariants/applications.hpp"
 #include "checkers/invariants/capped_list.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "harness/run/remaining_rows.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/update_recovery.hpp"
 #include "reports/words.hpp"
@@ -134,10 +135,18 @@ Options script_step_of(const char* fault, milliseconds at, milliseconds length) 
   return step;
 }
 
+bool is_job_workload(const RunPlan& plan) {
+  return plan.workload == "delivery" || plan.workload == "exactly_once";
+}
+
 // Returns a plan whose frequent reads show when each update arrives, with a short final deadline.
 RunPlan measuring_plan(RunPlan plan, milliseconds duration) {
   plan.duration = duration;
   plan.stop_on_anomaly = false;
+  if (!is_job_workload(plan) && plan.workload != "set") {  // only its invariants are measured
+    plan.settle = control_deadline;
+    return plan;
+  }
   plan.workload_options.set("add_weight", 19);
   plan.workload_options.set("read_weight", 1);
   plan.workload_options.set("within_ms", control_deadline.count());
@@ -247,6 +256,7 @@ Interruptions kills_while_busy(const BackgroundWorkers& workers) {
 
 struct ArrivalsAroundJump {
   Arrivals arrivals;
+  std::vector<RowSpan> rows;  // of the eventual invariants
   Time jumped{};
 };
 
@@ -274,7 +284,9 @@ std::optional<ArrivalsAroundJump> run_with_clocks_ahead(const Interruptions& bef
   const auto faults = control.run.record.faults | std::views::reverse;
   const auto last_jump = std::ranges::find(faults, "clock-jump", &FaultRecord::kind);
   if (!is_complete(control) || last_jump == faults.end()) return {};
-  return ArrivalsAroundJump{arrivals_in(control), last_jump->started};
+  return ArrivalsAroundJump{arrivals_in(control),
+                            control.run.record.rules.value_or(RulesRecord()).row_spans,
+                            last_jump->started};
 }
 
 // Returns whether all jobs that the faults left behind arrived once the clocks were ahead, or
@@ -285,7 +297,7 @@ std::optional<bool> arrives_with_clocks_ahead(const Interruptions& before,
                                               const MissingWorkControls::MakeRun& make) {
   const auto control = run_with_clocks_ahead(before, workers, plain, make);
   if (!control) return {};
-  const auto& [arrivals, jumped] = *control;
+  const auto& [arrivals, rows, jumped] = *control;
   // A job was left behind if one that came well after it was done before the jump.
   Time newest_done{};
   for (const Arrivals::Request& request : arrivals.requests) {
@@ -299,6 +311,25 @@ std::optional<bool> arrives_with_clocks_ahead(const Interruptions& before,
     have_all_arrived = have_all_arrived.value_or(true) && request.arrived.has_value();
   }
   return have_all_arrived;
+}
+
+// The same for the rows of eventual invariants. A backlog that still drains decides nothing.
+std::optional<bool> drains_with_clocks_ahead(const Interruptions& before,
+                                             const std::vector<NodeName>& workers,
+                                             const RunPlan& plain,
+                                             const MissingWorkControls::MakeRun& make) {
+  const auto control = run_with_clocks_ahead(before, workers, plain, make);
+  if (!control) return {};
+  std::optional<bool> have_all_left;
+  for (const RowSpan& row : control->rows) {
+    if (row.appeared > control->jumped - before.wait) continue;
+    if (!row.left || *row.left >= control->jumped) {
+      have_all_left = have_all_left.value_or(true) && row.left.has_value();
+    } else if (*row.left > control->jumped - recovery_period) {
+      return {};
+    }
+  }
+  return have_all_left;
 }
 
 // When the newest request that has arrived was sent.
@@ -370,10 +401,6 @@ std::string finished_worker(const RunRecord& record, const Arrivals& arrivals) {
   return warning == record.warnings.end() ? "" : *warning;
 }
 
-bool is_job_workload(const RunPlan& plan) {
-  return plan.workload == "delivery" || plan.workload == "exactly_once";
-}
-
 bool may_be_leased(const Trial& trial, const Arrivals& arrivals) {
   const RunPlan& plan = trial.run.record.plan;
   return is_job_workload(plan) && !plan.workload_options.has("within_ms") &&
@@ -382,11 +409,19 @@ bool may_be_leased(const Trial& trial, const Arrivals& arrivals) {
                              [](const auto& request) { return !request.arrived; });
 }
 
+// Whether the only broken invariants are eventual ones without a deadline, in a run with faults.
+bool may_have_leased_rows(const RunRecord& record) {
+  return !record.faults.empty() && !record.broken_invariants.empty() &&
+         std::ranges::all_of(record.broken_invariants, remaining_rows) &&
+         !record.plan.workload_options.has("within_ms") && record.plan.settle == RunPlan().settle;
+}
+
 }  // namespace
 
 bool is_about_missing_work(const Finding& finding, const RunRecord& record) {
   if (finding.check == checks::recovery) return finding.detail == no_updates_name;
   const RunPlan& plan = record.plan;
+  if (finding.check == checks::invariants) return may_have_leased_rows(record);
   const bool is_of_list = finding.check == delivery_check || finding.check == exactly_once_check ||
                           (plan.workload == "set" && finding.check.starts_with("set"));
   return is_of_list && plan.workload_script.empty() &&
@@ -430,6 +465,27 @@ std::string MissingWorkControls::cause_of_stall(const Trial& trial, const RunPla
          "`workload.within_ms`";
 }
 
+std::string MissingWorkControls::cause_of_remaining_rows(const Trial& trial, const RunPlan& plain,
+                                                         const TargetManifest& manifest,
+                                                         const MakeRun& make) {
+  const std::lock_guard lock(mutex_);
+  if (!has_leased_rows_) {
+    const BackgroundWorkers workers = workers_to_restart(manifest);
+    Interruptions faults = same_faults(trial, trial.run.record.faults.back().started, plain);
+    faults.wait = ordinary_lease;
+    has_leased_rows_ = drains_with_clocks_ahead(faults, workers.nodes, plain, make);
+    if (!has_leased_rows_ && !workers.nodes.empty()) {
+      has_leased_rows_ =
+          drains_with_clocks_ahead(kills_while_busy(workers), workers.nodes, plain, make);
+    }
+    has_leased_rows_ = has_leased_rows_.value_or(false);
+  }
+  if (!*has_leased_rows_) return "";
+  return "the rows seem to wait for a long lease, since those that a control run left behind "
+         "drained once its clocks were 13 hours ahead; shorten the lease, or set a deadline with "
+         "--settle";
+}
+
 std::optional<Trial> MissingWorkControls::repeat_if_unpaged(const Trial& trial,
                                                             const RunPlan& plain,
                                                             const MakeRun& make) {
@@ -454,6 +510,8 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
                                                 const TargetManifest& manifest,
                                                 const MakeRun& make) {
   if (finding.check == checks::recovery) return cause_of_refusals(trial, plain, make);
+  if (finding.check == checks::invariants)
+    return cause_of_remaining_rows(trial, plain, manifest, make);
   const RunPlan& plan = trial.run.record.plan;
   const bool may_have_pages = !plan.workload_options.boolean("whole_reads", true);
   if (!may_have_pages && !is_job_workload(plan)) return "";

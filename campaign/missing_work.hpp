@@ -7,7 +7,8 @@
 // - A read returns only the last page. Its rows then also leave, a page at a time, without faults.
 // - A queue holds an interrupted job for a lease of minutes or hours. The jobs that the faults
 //   leave behind then arrive once all clocks are set ahead. If the run's own faults leave none
-//   behind this time, a second run kills the workers while they are busy.
+//   behind this time, a second run kills the workers while they are busy. The rows that remain in
+//   an eventual invariant get the same experiment.
 //
 // Updates that a system refuses after healing have a harmless cause too: it may be full, or its
 // credentials may have expired. It then stops accepting them without the faults as well.
@@ -16,7 +17,8 @@
 // their own findings are not reported.
 //
 // Cost: for a campaign, up to two runs for each length at which a list stops, one for the last
-// page, two for leases, and one for each error with which updates are refused.
+// page, two for leases, two for remaining rows, and one for each error with which updates are
+// refused.
 #pragma once
 
 #include <cstddef>
@@ -31,8 +33,8 @@
 
 namespace faultrig {
 
-// Returns whether the finding says that acknowledged updates of a list are missing, or that a
-// system which serves reads accepts no more updates.
+// Returns whether the finding says that acknowledged updates of a list are missing, that a system
+// which serves reads accepts no more updates, or that faults left rows in an eventual invariant.
 bool is_about_missing_work(const Finding& finding, const RunRecord& record);
 
 // Looks for harmless causes of missing updates. It remembers its results, and is thread-safe.
@@ -60,6 +62,9 @@ class MissingWorkControls {
   // The same for work that has stopped although a worker was restarted. The caller holds `mutex_`.
   std::string cause_of_stall(const Trial& trial, const RunPlan& plain,
                              const TargetManifest& manifest, const MakeRun& make);
+  // The same for the rows that remain in an eventual invariant.
+  std::string cause_of_remaining_rows(const Trial& trial, const RunPlan& plain,
+                                      const TargetManifest& manifest, const MakeRun& make);
 
   std::mutex mutex_;  // is held during a control run
   // for each length at which a list stopped, whether it is a page size
@@ -67,6 +72,7 @@ class MissingWorkControls {
   std::optional<bool> shows_last_page_;      // unset until a control run has decided it
   std::optional<bool> has_long_lease_;       // unset until a control run has decided it
   std::optional<bool> has_exclusive_lease_;  // likewise, for one that holds up all work
+  std::optional<bool> has_leased_rows_;      // likewise, for the rows of eventual invariants
   int lease_runs_ = 0;
   // Maps an error, without its digits, to the error with which the control run's updates were
   // finally refused, or to an empty string if they were not.

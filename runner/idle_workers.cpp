@@ -63,12 +63,19 @@ void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest) {
     if (service == nullptr || !is_background_worker(manifest, *service)) continue;
     const std::string log =
         node.log_tail.empty() ? "is empty" : "ends with: " + printable(node.log_tail.back());
-    return downgrade_anomalies(
-        fmt::format("{}, so {} may never have worked; check its `environment`, and {}. Its log {}",
-                    has_backlog ? "an eventual invariant has a row left for every update"
-                                : "no response showed any update",
-                    node.name, has_backlog ? "the query" : "the requests under [client]", log),
-        run.judgement, UnknownCause::undecided);
+    const std::string why =
+        has_backlog
+            ? fmt::format(
+                  "an eventual invariant has a row left for every update, so {} may never have "
+                  "worked, or it marks no work as done in the way that the query expects; check "
+                  "its `environment`, and the query",
+                  node.name)
+            : fmt::format(
+                  "no response showed any update, so {} may never have worked; check its "
+                  "`environment`, and the requests under [client]",
+                  node.name);
+    return downgrade_anomalies(fmt::format("{}. Its log {}", why, log), run.judgement,
+                               UnknownCause::undecided);
   }
 }
 

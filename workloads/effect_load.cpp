@@ -6,6 +6,7 @@
 
 #include "harness/generators/basics.hpp"
 #include "harness/generators/run_facts.hpp"
+#include "harness/run/remaining_rows.hpp"
 #include "workloads/application_replies.hpp"
 #include "workloads/existing_data.hpp"
 
@@ -28,8 +29,6 @@ constexpr std::size_t max_final_retries = 50;
 constexpr int final_attempts = 3;
 constexpr std::size_t concurrent_rounds = 10, concurrent_copies = 3;
 constexpr Duration min_read_gap = milliseconds(500), max_read_gap = seconds(5);
-// A queue may look for expired leases only once a minute, and then retry after a delay.
-constexpr Duration max_interrupted_job_wait = std::chrono::minutes(3);
 constexpr Duration max_backlog_wait = std::chrono::minutes(10);
 // How long to watch for late duplicates, if effects appear at once and if they lag.
 constexpr Duration watch_of_direct_effects = seconds(3), watch_of_background_work = seconds(10);

@@ -8,6 +8,9 @@
 
 namespace faultrig {
 
+// After faults, a queue may look for expired leases only once a minute, and then retry later.
+inline constexpr Duration max_interrupted_job_wait = std::chrono::minutes(3);
+
 // Returns how many rows the query still returned at the end, or 0 for another kind of invariant.
 std::size_t remaining_rows(const BrokenInvariant& broken);
 

@@ -157,11 +157,17 @@ static void list_fields(StoredFields& fields, SimulationRecord& simulation) {
   fields("events", simulation.events);
 }
 
+static void list_fields(StoredFields& fields, RowSpan& span) {
+  fields("appeared_ns", span.appeared);
+  fields("left_ns", span.left);
+}
+
 static void list_fields(StoredFields& fields, RulesRecord& rules) {
   fields("names", rules.names);
   fields("not_judged", rules.not_judged);
   fields("lacking_events", rules.lacking_events);
   fields("queries", rules.queries);
+  fields.unless_empty("row_spans", rules.row_spans);
 }
 
 static void list_fields(StoredFields& fields, TraceRecord& traces) {

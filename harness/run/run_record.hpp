@@ -129,6 +129,12 @@ struct TraceRecord {
   std::vector<NodeName> with_gaps;  // nodes whose traces have missing lines
 };
 
+// The time in which the query of an invariant returned some row.
+struct RowSpan {
+  Time appeared{};
+  std::optional<Time> left = {};
+};
+
 // The rules that were checked against the nodes' events. Violations are in `broken_invariants`.
 struct RulesRecord {
   std::vector<std::string> names;
@@ -136,6 +142,8 @@ struct RulesRecord {
   // The entries of `not_judged` whose cause is that no node logged the event or its fields.
   std::vector<std::string> lacking_events = {};
   std::uint64_t queries = 0;  // how many results of SQL invariants were checked
+  // In a control run that sets the clocks ahead, when the eventual invariants returned each row.
+  std::vector<RowSpan> row_spans = {};
 };
 
 // What the nodes reported about their terms, votes and states; violations are broken invariants.

@@ -1,12 +1,28 @@
 #include "live/clients/drain_progress.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "checkers/strings.hpp"
 #include "harness/plan/log_expression.hpp"
+#include "live/clients/filtered_tables.hpp"
 
 namespace faultrig::live {
+namespace {
+
+constexpr std::string_view between_names = " \t\r\n(),;.<>=!+-*/:\"`";
+
+// Without its schema and quotes.
+std::string bare_name(const std::string& table) {
+  const std::vector<std::string_view> parts = strings::words(table, between_names);
+  return parts.empty() ? "" : strings::lower_case(parts.back());
+}
+
+}  // namespace
 
 bool DrainProgress::has_advanced(const Value::List& rows) {
   std::multiset<Value> numbers;
@@ -48,6 +64,39 @@ bool hides_backlog(const std::string& sql, const Value::List& rows) {
   return (selects_from_nothing || merges_rows.matches_line(text)) &&
          std::ranges::all_of(rows, has_only_flags) &&
          std::set(rows.begin(), rows.end()).size() == rows.size();
+}
+
+std::string numeric_columns_query(const std::string& sql) {
+  static const LogExpression total(R"(\b(count|sum)\s*\()");
+  if (!total.matches_line(strings::lower_case(sql))) return "";
+  std::vector<std::string> tables;
+  for (const std::string& table : filtered_tables(sql)) tables.push_back(bare_name(table));
+  return fmt::format(
+      "SELECT table_name, column_name FROM information_schema.columns WHERE lower(table_name) IN "
+      "('{}') AND data_type IN ('smallint', 'int', 'integer', 'bigint', 'numeric', 'decimal', "
+      "'real', 'float', 'double', 'double precision')",
+      fmt::join(tables, "', '"));
+}
+
+std::string column_sums_query(const std::string& sql, const Value::List& columns) {
+  const std::string text = strings::lower_case(sql);
+  const std::vector<std::string_view> names = strings::words(text, between_names);
+  std::vector<std::string> sums;
+  for (const std::string& table : filtered_tables(sql)) {
+    for (const Value& row : columns) {
+      const Value::List& fields = row.as_list();
+      if (fields.size() != 2 || !std::ranges::all_of(fields, &Value::is_string)) continue;
+      const std::string& column = fields[1].as_string();
+      if (strings::lower_case(fields[0].as_string()) != bare_name(table) ||
+          std::ranges::count(names, strings::lower_case(column)) == 0) {
+        continue;
+      }
+      const std::string quoted = '"' + column + '"';
+      sums.push_back(fmt::format("(SELECT sum(t.{}) FROM {} AS t)",
+                                 strings::contains(sql, quoted) ? quoted : column, table));
+    }
+  }
+  return sums.empty() ? "" : fmt::format("SELECT {}", fmt::join(sums, ", "));
 }
 
 }  // namespace faultrig::live

@@ -36,4 +36,14 @@ std::string without_limit(const std::string& sql);
 // and SELECT 1 WHERE EXISTS (...) do.
 bool hides_backlog(const std::string& sql, const Value::List& rows);
 
+// A query that compares a total with count() or sum() may return the same ID while the total
+// catches up. Its progress then shows only in the columns that it names.
+//
+// Returns a query for the table and name of each numeric column that it could name, or an empty
+// string if it compares no total.
+std::string numeric_columns_query(const std::string& sql);
+// Takes the result of that query. Returns one for the sums of the columns that `sql` does name, or
+// an empty string if there is none.
+std::string column_sums_query(const std::string& sql, const Value::List& columns);
+
 }  // namespace faultrig::live

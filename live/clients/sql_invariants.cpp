@@ -7,6 +7,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <deque>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -20,6 +21,7 @@
 #include "live/clients/drain_progress.hpp"
 #include "live/clients/filtered_tables.hpp"
 #include "live/clients/raw_requests.hpp"
+#include "live/clients/row_age.hpp"
 #include "live/clients/service_requests.hpp"
 
 namespace faultrig::live {
@@ -32,8 +34,7 @@ constexpr int max_rejections = 4;
 constexpr int max_rejections_with_worker = 20;
 // An eventual invariant may wait for a lease of a minute to expire, and for a backlog to drain.
 constexpr Duration default_idle_time = std::chrono::seconds(75);
-// After faults, a queue may look for expired leases only once a minute, and then retry later.
-constexpr Duration idle_time_after_faults = std::chrono::minutes(3);
+constexpr Duration column_sums_interval = std::chrono::seconds(5);
 constexpr Duration max_drain_time = std::chrono::minutes(10);
 
 Duration time_to_settle(const RunPlan& plan) {
@@ -71,9 +72,16 @@ bool states_deadline(const RunPlan& plan) {
 
 bool has_faults(const RunPlan& plan) { return !plan.faults.empty() || !plan.fault_script.empty(); }
 
+// See campaign/missing_work.hpp.
+bool is_lease_control(const RunPlan& plan) {
+  return plan.label == "control" && std::ranges::any_of(plan.fault_script, [](const Options& step) {
+           return step.text("fault", "") == "clock-jump";
+         });
+}
+
 Duration max_idle_time(const RunPlan& plan) {
   if (states_idle_time(plan)) return time_to_settle(plan);
-  return has_faults(plan) ? idle_time_after_faults : default_idle_time;
+  return has_faults(plan) ? max_interrupted_job_wait : default_idle_time;
 }
 
 // Such as SELECT count(*) FROM orders, which returns a row whatever the table holds.
@@ -108,6 +116,16 @@ bool changes_rows(const std::string& sql) {
   return change.matches_line(strings::lower_case(sql));
 }
 
+bool has_alternatives(const std::string& sql) {
+  static const LogExpression alternative(R"(\b(or|union)\b)");
+  return alternative.matches_line(strings::lower_case(sql));
+}
+
+const Value* rows_of(const RpcResult& result) {
+  const Value* const answer = std::get_if<Value>(&result);
+  return answer == nullptr ? nullptr : answer->find("rows");
+}
+
 std::string offending_rows(const Value::List& rows) {
   constexpr std::size_t max_shown = 5;
   std::vector<std::string> shown;
@@ -126,7 +144,8 @@ class SqlInvariantWatch final : public RunObserver {
         max_idle_time_(max_idle_time(plan)),
         has_deadline_(states_deadline(plan)),
         has_faults_(has_faults(plan)),
-        has_worker_(has_background_worker(manifest)) {
+        has_worker_(has_background_worker(manifest)),
+        is_lease_control_(is_lease_control(plan)) {
     const auto run = std::make_shared<ClientRun>();
     for (const SqlInvariant& invariant : manifest.invariants) {
       if (changes_rows(invariant.sql)) {
@@ -137,6 +156,12 @@ class SqlInvariantWatch final : public RunObserver {
       const ClientMaker make = raw_service_client(service, run, invariant.place);
       queries_.push_back({invariant, replica_names(service).front(),
                           make({loop_, network, 0, invariant_timeout})});
+      const Duration age = min_row_age(invariant.sql);
+      Query& query = queries_.back();
+      query.has_grace = age > Duration{} && age <= max_drain_time;
+      query.ignores_all_rows = age > std::max<Duration>(max_drain_time, plan.duration) &&
+                               !has_alternatives(invariant.sql);
+      if (query.has_grace) grace_ = std::max(grace_, age);
     }
   }
 
@@ -144,7 +169,7 @@ class SqlInvariantWatch final : public RunObserver {
     driver_ = &parts.driver;
     return {.on_progress = true,
             .on_tick = true,
-            .settle_timeout = std::max(settle_, max_drain_time) + invariant_timeout};
+            .settle_timeout = grace_ + std::max(settle_, max_drain_time) + invariant_timeout};
   }
   void on_progress(const RunProgress& progress) override {
     const RunPhase before = std::exchange(phase_, progress.phase);
@@ -162,6 +187,7 @@ class SqlInvariantWatch final : public RunObserver {
   void note_in(RunRecord& record) override {
     RulesRecord& rules = record.rules ? *record.rules : record.rules.emplace();
     rules.queries = results_;
+    rules.row_spans = row_spans_;
     for (const Query& query : queries_) {
       rules.names.push_back(query.invariant.name);
       if (query.late_rejections > 0) {
@@ -193,6 +219,12 @@ class SqlInvariantWatch final : public RunObserver {
         rules.not_judged.push_back(fmt::format("{}:{}: invariant `{}{}{}", place.file, place.line,
                                                query.invariant.name, query_failure_on_data,
                                                query.data_error));
+      } else if (query.ignores_all_rows) {
+        const SourcePlace& place = query.invariant.place;
+        rules.not_judged.push_back(fmt::format(
+            "{}:{}: invariant `{}{}it ignores rows for longer than the run lasts; remove its "
+            "condition on their age, and set `eventually = true`",
+            place.file, place.line, query.invariant.name, final_query_failure));
       }
     }
   }
@@ -211,6 +243,12 @@ class SqlInvariantWatch final : public RunObserver {
     DrainProgress drain = {};     // of an eventual one, after healing
     std::optional<Time> last_progress = {};
     bool hides_progress = false;  // no deadline is stated, and no result has shown a backlog's size
+    std::optional<std::string> sums_query = {};  // see column_sums_query
+    std::optional<Value> sums = {};
+    Time sums_due{};
+    std::map<Value, std::size_t> spans = {};  // of its current rows, as indexes into `row_spans_`
+    bool has_grace = false;                   // it ignores young rows, so it is given time
+    bool ignores_all_rows = false;            // its grace period is too long to wait for
     std::string error = {};
     std::optional<BrokenInvariant> violation = {};
     // Once it has held at the end, its tables are looked at until one of them has rows.
@@ -235,28 +273,74 @@ class SqlInvariantWatch final : public RunObserver {
   void send_due_queries() {
     for (Query& query : queries_) {
       if (!query.is_in_flight && !query.unseen_tables.empty()) look_for_rows(query);
-      const bool is_early = query.invariant.is_eventual && query.has_worked && !final_since_;
+      if (!query.is_in_flight && may_be_catching_up(query)) watch_column_sums(query);
+      const bool is_early =
+          query.invariant.is_eventual && query.has_worked && !final_since_ && !is_lease_control_;
       if (query.is_in_flight || query.is_decided() || is_early || driver_->now() < query.due) {
         continue;
       }
-      query.is_in_flight = true;
-      const bool watches_backlog = query.invariant.is_eventual && final_since_ && !has_deadline_;
-      const std::string sql =
-          watches_backlog ? without_limit(query.invariant.sql) : query.invariant.sql;
-      query.client->call(0, query.node,
-                         Value::map({{"type", "query"}, {"sql", sql}, {must_be_query, true}}),
-                         [this, &query, moment = moment_of(query)](const RpcResult& result) {
-                           query.is_in_flight = false;
-                           query.due = driver_->now() + invariant_interval;
-                           take_result(query, result, moment);
-                         });
+      const bool watches_backlog =
+          query.invariant.is_eventual && (is_lease_control_ || (final_since_ && !has_deadline_));
+      send(query, watches_backlog ? without_limit(query.invariant.sql) : query.invariant.sql,
+           [this, &query, moment = moment_of(query)](const RpcResult& result) {
+             query.due = driver_->now() + invariant_interval;
+             take_result(query, result, moment);
+           });
     }
+  }
+
+  template <typename Take>
+  static void send(Query& query, const std::string& sql, Take take) {
+    query.is_in_flight = true;
+    query.client->call(0, query.node,
+                       Value::map({{"type", "query"}, {"sql", sql}, {must_be_query, true}}),
+                       [&query, take](const RpcResult& result) {
+                         query.is_in_flight = false;
+                         take(result);
+                       });
+  }
+
+  bool may_be_catching_up(const Query& query) const {
+    return !has_deadline_ && query.violation && query.last_progress && query.sums_query != "" &&
+           driver_->now() >= std::max(query.sums_due, *query.last_progress + column_sums_interval);
+  }
+
+  void watch_column_sums(Query& query) {
+    query.sums_due = driver_->now() + column_sums_interval;
+    const std::string sql = query.sums_query.value_or(numeric_columns_query(query.invariant.sql));
+    if (sql.empty()) {
+      query.sums_query = "";
+      return;
+    }
+    send(query, sql, [this, &query](const RpcResult& result) {
+      const Value* const rows = rows_of(result);
+      if (rows == nullptr) return;
+      if (!query.sums_query) {
+        query.sums_query = column_sums_query(query.invariant.sql, rows->as_list());
+        return;
+      }
+      if (query.sums && *query.sums != *rows) query.last_progress = driver_->now();
+      query.sums = *rows;
+    });
+  }
+
+  // A row is known by its first field, since the others may count retries.
+  void note_spans(Query& query, const Value::List& rows) {
+    std::map<Value, std::size_t> current;
+    for (const Value& row : rows) {
+      const Value id = row.as_list().empty() ? Value() : row.as_list().front();
+      if (current.contains(id)) continue;
+      const auto known = query.spans.extract(id);
+      current[id] = known ? known.mapped() : row_spans_.size();
+      if (!known) row_spans_.push_back({driver_->now(), std::nullopt});
+    }
+    for (const auto& [id, span] : query.spans) row_spans_[span].left = driver_->now();
+    query.spans = std::move(current);
   }
 
   void take_result(Query& query, const RpcResult& result, Moment moment) {
     const bool is_final = moment == Moment::at_end, is_initial = moment == Moment::before_load;
-    const Value* const answer = std::get_if<Value>(&result);
-    const Value* const rows = answer == nullptr ? nullptr : answer->find("rows");
+    const Value* const rows = rows_of(result);
     if (rows == nullptr) return take_error(query, result);
     const bool is_one_row = !query.has_worked && rows->as_list().size() == 1;
     if (is_one_row && (is_aggregate(query.invariant.sql) ||
@@ -273,6 +357,7 @@ class SqlInvariantWatch final : public RunObserver {
     }
     query.has_worked = true;
     query.error.clear();
+    if (query.invariant.is_eventual && is_lease_control_) note_spans(query, rows->as_list());
     if (query.invariant.is_eventual && !is_final) return;
     ++results_;
     query.violation.reset();
@@ -300,22 +385,16 @@ class SqlInvariantWatch final : public RunObserver {
 
   // Asks for a row of the next table. A name that is not a table only gets an error.
   static void look_for_rows(Query& query) {
-    query.is_in_flight = true;
     const std::string sql = fmt::format("SELECT 1 FROM {} LIMIT 1", query.unseen_tables.back());
-    const auto take_rows = [&query](const RpcResult& result) {
-      query.is_in_flight = false;
-      const Value* const answer = std::get_if<Value>(&result);
-      const Value* const rows = answer == nullptr ? nullptr : answer->find("rows");
+    send(query, sql, [&query](const RpcResult& result) {
+      const Value* const rows = rows_of(result);
       if (rows != nullptr) query.empty_tables.insert(query.unseen_tables.back());
       query.unseen_tables.pop_back();
-      if (answer == nullptr || (rows != nullptr && !rows->as_list().empty())) {
+      if (!std::holds_alternative<Value>(result) || (rows != nullptr && !rows->as_list().empty())) {
         query.unseen_tables.clear();
         query.empty_tables.clear();
       }
-    };
-    query.client->call(0, query.node,
-                       Value::map({{"type", "query"}, {"sql", sql}, {must_be_query, true}}),
-                       take_rows);
+    });
   }
 
   void take_error(Query& query, const RpcResult& result) const {
@@ -371,9 +450,24 @@ class SqlInvariantWatch final : public RunObserver {
     is_before_load_ = false;
   }
 
+  void make_progress() {
+    send_due_queries();
+    loop_.run_one_for(std::chrono::milliseconds(20));
+    loop_.poll();
+  }
+
   // Returns whether there is nothing more to wait for.
   bool check_after_healing() {
     last_check_ = driver_->now();
+    if (!healed_since_) healed_since_ = last_check_;
+    const auto may_get_rows = [](const Query& query) {
+      return query.has_grace && !query.violation;
+    };
+    if (!final_since_ && last_check_ < *healed_since_ + grace_ &&
+        std::ranges::any_of(queries_, may_get_rows)) {
+      make_progress();
+      return false;
+    }
     if (!final_since_) final_since_ = last_check_;
     const auto is_done = [&](const Query& query) {
       return query.is_decided() || is_overdue(query);
@@ -386,9 +480,7 @@ class SqlInvariantWatch final : public RunObserver {
     if (!drained_since_ && (has_waited_enough || std::ranges::none_of(queries_, may_drain))) {
       drained_since_ = last_check_;
     }
-    send_due_queries();
-    loop_.run_one_for(std::chrono::milliseconds(20));
-    loop_.poll();
+    make_progress();
     return std::ranges::all_of(queries_, [&](const Query& query) {
       return is_done(query) && query.unseen_tables.empty();
     });
@@ -404,10 +496,14 @@ class SqlInvariantWatch final : public RunObserver {
   bool has_deadline_;  // the user has said how long an eventual invariant may take
   bool has_faults_;
   bool has_worker_;
+  bool is_lease_control_;
+  std::vector<RowSpan> row_spans_;
+  Duration grace_{};  // the longest time for which a query ignores young rows
   Driver* driver_ = nullptr;
   RunPhase phase_ = RunPhase::starting;
   bool is_before_load_ = false;
-  std::optional<Time> final_since_;    // the end of the final reads
+  std::optional<Time> healed_since_;   // the end of the final reads
+  std::optional<Time> final_since_;    // the end of the grace period after that
   std::optional<Time> drained_since_;  // the end of the wait for eventual invariants
   Time last_check_{};                  // after healing
 };

@@ -25,6 +25,19 @@ TEST(DrainProgress, a_backlog_may_grow_or_keep_its_size_while_old_rows_leave) {
   EXPECT_EQ(progress_of({"ab", "bc", "cd", "de", "de"}), "++++-");
 }
 
+TEST(DrainProgress, only_the_named_columns_of_a_total_are_watched) {
+  const std::string sql =
+      R"(SELECT id FROM app.stats s WHERE s."Total" <> (SELECT sum(cents) FROM orders))";
+  EXPECT_NE(numeric_columns_query(sql).find("IN ('stats', 'orders')"), std::string::npos);
+  EXPECT_EQ(numeric_columns_query("SELECT id FROM jobs WHERE attempts < 9"), "");
+  const Value::List columns = {Value::list({"stats", "Total"}), Value::list({"stats", "ticks"}),
+                               Value::list({"orders", "cents"})};
+  EXPECT_EQ(column_sums_query(sql, columns),
+            R"(SELECT (SELECT sum(t."Total") FROM app.stats AS t), )"
+            "(SELECT sum(t.cents) FROM orders AS t)");
+  EXPECT_EQ(column_sums_query(sql, {columns[1]}), "");
+}
+
 TEST(DrainProgress, only_a_final_limit_is_left_out) {
   EXPECT_EQ(without_limit("SELECT 1 FROM outbox LIMIT 1"), "SELECT 1 FROM outbox ");
   EXPECT_EQ(without_limit("SELECT *\nFROM limits\nlimit 25;\n"), "SELECT *\nFROM limits\n");

@@ -1,0 +1,35 @@
+#include "live/clients/row_age.hpp"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+namespace faultrig::live {
+namespace {
+
+auto age_in(const std::string& condition) {
+  return min_row_age("SELECT id FROM orders o WHERE status = 'new' AND " + condition).count();
+}
+
+TEST(RowAge, each_usual_way_to_say_older_than_is_read) {
+  for (const char* condition :
+       {"at < now() - interval '30 seconds'", "o.at <= (CURRENT_TIMESTAMP - INTERVAL '30s')",
+        "at < NOW() - INTERVAL 30 SECOND", "at < DATE_SUB(NOW(3), INTERVAL 30 SECOND)",
+        "now() - o.at > '30 sec'::interval", "at + interval '30' second < now()",
+        "now() > at + interval '30000 ms'", "now() - interval '30 s' > at",
+        "at <\n  now() - interval '30 seconds'"}) {
+    EXPECT_EQ(age_in(condition), 30'000) << condition;
+  }
+  EXPECT_EQ(age_in("at < now() - interval '2 minutes'"), 120'000);
+  EXPECT_EQ(age_in("at < now() - interval '1 hour'"), 3'600'000);
+}
+
+TEST(RowAge, a_condition_that_keeps_young_rows_has_none) {
+  for (const char* condition : {"at > now() - interval '1 hour'", "now() - at < interval '1 hour'",
+                                "now() < at + interval '20 s'", "expires < now()", "true"}) {
+    EXPECT_EQ(age_in(condition), 0) << condition;
+  }
+}
+
+}  // namespace
+}  // namespace faultrig::live

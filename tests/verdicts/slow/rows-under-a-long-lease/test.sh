@@ -1,0 +1,5 @@
+# shellcheck shell=bash
+# Only the invariant sees the worker's jobs. Those that a kill interrupts are leased for an hour.
+require psql
+expect_exit 2 faultrig run --plan plan.toml
+expect_output 'rows seem to wait for a long lease'
