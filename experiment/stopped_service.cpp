@@ -302,8 +302,8 @@ void doubt_rejected_writes(std::span<const Operation> operations, const RunRecor
     }
     const std::string error = write.error.value_or("");
     const int status = http_status_in(error);
-    const bool is_rejected =
-        status / 100 == 2 || status == 400 || status == 409 || status == 412 || status == 422;
+    const bool is_rejected = status / 100 == 2 || status == 400 || status == 409 || status == 412 ||
+                             status == 422 || strings::contains(error, "no changed row");
     if (is_rejected && writing_nodes.contains(key) && writing_nodes.at(key) == write.node) {
       ++rejections;
       example = error;

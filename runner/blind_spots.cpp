@@ -58,8 +58,8 @@ std::string blind_spot_of_bank(JudgedRun& run) {
              ? "lost transfers were not checked: that needs a read before the first "
                "transfer, and one at the end"
              : "lost transfers were not checked: none was clearly declined, so the bank may "
-               "acknowledge those that lack funds; have it decline them with status 409, "
-               "or start it with more money";
+               "acknowledge those that lack funds; have it decline them with status 409 "
+               "or the error `insufficient funds`, or start it with more money";
 }
 
 std::string blind_spot_of_counter(const JudgedRun& run) {

@@ -175,10 +175,14 @@ bool Ledger::is_reversed(const Value& balances) const {
 
 bool is_declined_transfer(Outcome outcome, const std::optional<std::string>& error) {
   if (outcome != Outcome::fail || !error) return false;
-  return error->starts_with("precondition-failed") ||
-         strings::contains_any(strings::lower_case(*error),
-                               {"status 400", "status 402", "status 403", "status 422",
-                                "insufficient", "funds", "balance"});
+  if (error->starts_with("precondition-failed")) return true;
+  return strings::contains_any(
+             strings::lower_case(*error),
+             {"status 400", "status 402", "status 403", "status 422", "insufficient", "funds",
+              "balance", "not enough", "overdra",
+              // A function's own error, or a column that must not be negative
+              " at raise", "check constraint", "constraint `", "unsigned value"}) &&
+         !strings::contains(*error, "foreign key");
 }
 
 Verdict TransfersChecker::check(const History& history, const CheckBudget&) const {
@@ -242,10 +246,12 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
     if (is_reversed) {
       add_doubt(
           verdict, {},
-          fmt::format(
-              "the final balances fit the transfers only if each has moved its money the other "
-              "way; either the bank or the request has swapped `from` and `to`{}",
-              ledger.is_reversed(read->output) ? "" : ", or some transfers were lost"));
+          ledger.is_reversed(read->output)
+              ? "the final balances fit the transfers only if each has moved its money the other "
+                "way; either the bank or the request has swapped `from` and `to`"
+              : "the final balances do not fit the transfers; either the bank or the request has "
+                "swapped `from` and `to`, reads list the accounts in another order, or some "
+                "transfers were lost");
       break;
     }
     verdict.validity = Validity::invalid;

@@ -141,6 +141,10 @@ std::string general_advice(const std::string& error, const std::string& operatio
   if (says("with a token") || (operation == "acquire" && says("expected field"))) {
     return "Set `client.acquire_answer` to a whole number that increases, and stays below 2^63.";
   }
+  if (says("no changed row")) {
+    return "Check its condition. If a trigger or a rule stores the row elsewhere, end the request "
+           "with `; SELECT true`.";
+  }
   if (says("lacks RETURNING")) return "Have the statement return the value.";
   if (says("expected one row")) return "Select the column itself, without an aggregate.";
   if (says("out of range") && (operation == "write" || operation == "cas") && !says("ndex")) {

@@ -42,6 +42,11 @@ bool is_single_write(const std::string& sql) {
          (text.starts_with("insert") || text.starts_with("update") || text.starts_with("delete"));
 }
 
+bool is_single_call(const std::string& sql) {
+  const std::string text = strings::lower_case(strings::trim(sql, " \t\r\n;"));
+  return !strings::contains(text, ";") && text.starts_with("call");
+}
+
 bool is_declining_result(const std::string& type, const Value& result) {
   const bool is_below_one = result.is_integer() && result.as_integer() < 1;
   if (type == "acquire") return is_below_one || result.is_nil();

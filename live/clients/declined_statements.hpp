@@ -16,6 +16,9 @@ namespace faultrig::live {
 // Returns whether the text is one INSERT, UPDATE or DELETE, whose row count shows all that it did.
 bool is_single_write(const std::string& sql);
 
+// Returns whether the text is one CALL of a procedure.
+bool is_single_call(const std::string& sql);
+
 // Returns whether this result of a script, a function or a query declines an operation of that
 // type.
 bool is_declining_result(const std::string& type, const Value& result);

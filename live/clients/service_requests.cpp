@@ -131,7 +131,9 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   const bool may_aggregate =
       is_list && !settings.options.has(type + "_answer") &&
       strings::contains_any(strings::lower_case(text), {"agg(", "group_concat(", "array("});
-  route.decode = [type, is_list, may_aggregate, is_write = is_single_write(text),
+  // PostgreSQL has no row count for a procedure.
+  const bool is_procedure = dialect == SqlDialect::postgres && is_single_call(text);
+  route.decode = [type, is_list, may_aggregate, is_procedure, is_write = is_single_write(text),
                   path = settings.options.text(type + "_answer", ""),
                   picker = answer_picker(settings, type)](const Value& answer) {
     const bool has_changed = answer.integer_or("changed", 0) > 0;
@@ -155,7 +157,8 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
     }
     if (!is_write && type == "acquire" && !has_changed && fields.as_list().empty())
       return declined_with(fields);
-    if (!returns_value(type) && !has_changed) {
+    const bool has_returned = is_procedure && (type != "cas" || !fields.as_list().empty());
+    if (!returns_value(type) && !has_changed && !has_returned) {
       return error_response_body(ErrorCode::crash, "the statement reported no changed row");
     }
     if (may_aggregate && fields.as_list().size() == 1) {

@@ -60,7 +60,12 @@ WayOn way_to_repeat(const Report& report) {
           ? "The nodes' timing varies, so it may take several attempts."
           : "The faults follow the same schedule, but the timing of a live run varies, so it may "
             "take several attempts.";
-  if (traits_of(record.plan.backend).runs_in_namespaces && !is_application(record)) {
+  // Services give the nodes their names, and do not run in a VM.
+  const auto options = record.plan.backend_options.find(record.plan.backend);
+  const bool has_services =
+      is_application(record) ||
+      (options != record.plan.backend_options.end() && options->second.has("names"));
+  if (traits_of(record.plan.backend).runs_in_namespaces && !has_services) {
     remark += " With QEMU, --backend vm --until-anomaly finds a failing run that is deterministic.";
   }
   return {fmt::format("{} --attempts {}", record.repeat_with, attempts), std::move(remark), false};

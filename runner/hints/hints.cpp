@@ -10,6 +10,7 @@
 #include "experiment/rule_watch.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/store.hpp"
+#include "nemesis/targets.hpp"
 #include "reports/words.hpp"
 #include "runner/backend.hpp"
 #include "runner/hints/sightings.hpp"
@@ -19,8 +20,8 @@
 namespace faultrig {
 namespace {
 
-// The families that the backend can inject and the plan does not name.
-std::vector<std::string> untried_families(const RunPlan& plan) {
+// The families that the backend can inject with so many nodes, and that the plan does not name.
+std::vector<std::string> untried_families(const RunPlan& plan, std::size_t nodes) {
   std::vector<std::string> families = fault_families();
   const std::vector<std::string> words = fault_words(plan);
   std::erase_if(families, [&](const std::string& family) {
@@ -28,11 +29,12 @@ std::vector<std::string> untried_families(const RunPlan& plan) {
       return fault.family_name() == family && fault.use == FaultUse::ordinary &&
              obstacle(fault, plan.backend).empty();
     });
-    return !is_possible || std::ranges::any_of(words, [&](const std::string& word) {
-      const FaultDescription* named = find_fault(word);
-      return word == swarm_word || word == family ||
-             (named != nullptr && named->family_name() == family);
-    });
+    return !is_possible || useful_kinds(family, nodes).empty() ||
+           std::ranges::any_of(words, [&](const std::string& word) {
+             const FaultDescription* named = find_fault(word);
+             return word == swarm_word || word == family ||
+                    (named != nullptr && named->family_name() == family);
+           });
   });
   return families;
 }
@@ -66,7 +68,8 @@ std::vector<std::string> hints_about_failure(const JudgedRun& run, const TargetM
 
 void add_untried_faults_hint(JudgedRun& run) {
   if (run.judgement.validity != Validity::valid || !run.record.hints.empty()) return;
-  const std::vector<std::string> untried = untried_families(run.record.plan);
+  const std::vector<std::string> untried =
+      untried_families(run.record.plan, run.record.nodes.size());
   if (untried.empty()) return;
   // The run's own faults stay in the list, or the next run's hint would lead back to them.
   const std::vector<std::string> families = fault_families();

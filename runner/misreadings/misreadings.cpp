@@ -44,6 +44,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_first_column,
                              explain_by_reported_count,
                              explain_by_ignored_amount,
+                             explain_by_subtraction,
                              explain_by_null_count,
                              explain_by_null_list,
                              explain_by_fractions,

@@ -115,6 +115,8 @@ std::string explain_by_reported_count(const InvalidRun& run);
 // Returns advice if a counter's anomaly disappears when every add counts as 1, whatever its delta,
 // and otherwise "".
 std::string explain_by_ignored_amount(const InvalidRun& run);
+// Returns advice if a counter's anomaly disappears when every add subtracts, and otherwise "".
+std::string explain_by_subtraction(const InvalidRun& run);
 // Returns advice if a counter was a number until the first add and null from then on, and otherwise
 // "".
 std::string explain_by_null_count(const InvalidRun& run);
@@ -173,7 +175,7 @@ std::string explain_by_pending_work(const InvalidRun& run);
 // Returns an explanation if a script or a function may report the outcome of a cas or an acquire in
 // a way of its own: all its results were read alike, or they mean the opposite.
 std::string explain_by_own_results(const InvalidRun& run);
-// Returns an explanation if an SQL dequeue returns several columns, and the first may be a row ID.
+// Returns an explanation if dequeues seem to return row IDs instead of values.
 std::string explain_by_dequeued_ids(const InvalidRun& run);
 // Returns an explanation if a script or a function seems to decline transfers without an error.
 std::string explain_by_silent_transfers(const InvalidRun& run);

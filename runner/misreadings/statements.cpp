@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
 #include "harness/run/operation_errors.hpp"
 #include "runner/misreadings/responses.hpp"
@@ -72,13 +73,15 @@ std::string explain_by_own_results(const InvalidRun& run) {
       f);
 }
 
-// Row IDs count up as the values do, and drift apart from them only after failed enqueues.
+// Row IDs count up as the values do. They drift apart from them after failed enqueues, and include
+// the two numbers that clients skip at the start.
 std::string explain_by_dequeued_ids(const InvalidRun& run) {
   const std::string request = strings::lower_case(run.client().text("dequeue", ""));
   const std::size_t columns = request.rfind("returning ");
-  if (columns == request.npos || request.find_first_of("*,", columns) == request.npos) return "";
   std::set<Value> sent, acknowledged, dequeued;
+  bool skips_numbers = !request.empty();
   for (const Operation& one : run.copy_of_operations()) {
+    if (one.f == "enqueue" && one.input == Value(1)) skips_numbers = false;
     if (one.f == "enqueue" && one.outcome != Outcome::fail) sent.insert(one.input);
     if (one.f == "enqueue" && one.outcome == Outcome::ok) acknowledged.insert(one.input);
     // A repeated ID is a duplicate too.
@@ -86,6 +89,12 @@ std::string explain_by_dequeued_ids(const InvalidRun& run) {
       return "";
   }
   if (dequeued.empty() || acknowledged.empty()) return "";
+  if (skips_numbers && dequeued.contains(1) && dequeued.contains(3) && !sent.contains(3)) {
+    return "dequeues seem to return row IDs, since they include 1 and 3, which clients skip; have "
+           "`client.dequeue` return the value as its first column, or select it with "
+           "`client.dequeue_answer`";
+  }
+  if (columns == request.npos || request.find_first_of("*,", columns) == request.npos) return "";
   const bool lacks_newest = *dequeued.rbegin() < *acknowledged.rbegin() && sent != acknowledged;
   if (std::ranges::includes(sent, dequeued) && !lacks_newest) return "";
   return "dequeues may have returned row IDs; only the first column of `client.dequeue` counts, so "
@@ -94,8 +103,11 @@ std::string explain_by_dequeued_ids(const InvalidRun& run) {
 
 std::string explain_by_silent_transfers(const InvalidRun& run) {
   const std::vector<Operation> operations = run.copy_of_operations();
+  const auto is_declined = [](const Operation& one) {
+    return is_declined_transfer(one.outcome, one.error);
+  };
   if (run.record().plan.workload != "bank" || run.is_violated("bank") ||
-      !has_own_result(run, "transfer") || std::ranges::any_of(operations, was_declined_by_result)) {
+      !has_own_result(run, "transfer") || std::ranges::any_of(operations, is_declined)) {
     return "";
   }
   // Money that is scarce shows that some transfers had to be declined.

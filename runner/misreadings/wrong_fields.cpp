@@ -234,8 +234,11 @@ std::string explain_by_other_payload(const InvalidRun& run) {
   if (items < std::max(min_items, enqueues / 2) || items > 2 * enqueues) return "";
   return fmt::format(
       "dequeues returned {} items such as {}, but none of the {} values sent; check the names in "
-      "`client.enqueue`, and the field in `client.answer`",
-      items, shown(example.to_string()), enqueues);
+      "`client.enqueue`, and the field in `client.{}`",
+      items, shown(example.to_string()), enqueues,
+      run.client().has("dequeue_answer") || !command_of_request(run, "dequeue").empty()
+          ? "dequeue_answer"
+          : "answer");
 }
 
 // A query such as SELECT * has the key as its first column.
@@ -404,6 +407,20 @@ std::string explain_by_ignored_amount(const InvalidRun& run) {
   return "there is no anomaly if every `add` adds one, whatever its amount; check the name of the "
          "field or parameter that holds {delta} in `client.add`, and that the read returns a sum, "
          "not a count";
+}
+
+// The counter may be a stock, which each request reduces.
+std::string explain_by_subtraction(const InvalidRun& run) {
+  if (run.record().plan.workload != "counter") return "";
+  std::vector<Operation> operations = run.copy_of_operations();
+  for (Operation& read : operations) {
+    if (read.f == "read" && read.output.is_integer() && read.output.as_integer() != INT64_MIN)
+      read.output = -read.output.as_integer();
+  }
+  return run.recheck(operations) == Validity::valid
+             ? "there is no anomaly if every `add` subtracts its amount; have `client.add` "
+               "increase the count"
+             : "";
 }
 
 // In SQL, adding a missing amount gives NULL. In JavaScript it gives NaN, whose JSON is null.

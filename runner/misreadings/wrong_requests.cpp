@@ -129,6 +129,11 @@ std::string explain_by_missing_id(const InvalidRun& run) {
   const auto is_same = [&](const SuccessResponse& one) {
     return run.operation_of(one).output == first;
   };
+  const auto is_flag = [&](const SuccessResponse& one) {
+    return run.operation_of(one).output.kind() == Value::Kind::boolean;
+  };
+  if (std::ranges::all_of(responses, is_flag))
+    return "every ID was true or false; have `client.answer` name the field that holds the ID";
   if (!first.is_map() || first.to_string().find_first_of("0123456789") != std::string::npos ||
       !std::ranges::all_of(responses, is_same))
     return "";

@@ -161,6 +161,13 @@ TEST(Transfers, a_bank_may_decline_with_several_statuses) {
        {"abort: status 422: {}", "abort: status 400: no", "abort: Insufficient funds"}) {
     EXPECT_TRUE(is_declined_transfer(Outcome::fail, error)) << error;
   }
+  for (const char* error : {R"(abort: new row for relation "a" violates check constraint "c")",
+                            "abort: CONSTRAINT `a.cents` failed for `app`.`a`",
+                            "abort: BIGINT UNSIGNED value is out of range"}) {
+    EXPECT_TRUE(is_declined_transfer(Outcome::fail, error)) << error;
+  }
+  EXPECT_FALSE(is_declined_transfer(Outcome::fail,
+                                    "abort: a foreign key constraint fails (CONSTRAINT `fk`)"));
   EXPECT_FALSE(is_declined_transfer(Outcome::fail, "not-sent: Connection refused"));
 }
 
