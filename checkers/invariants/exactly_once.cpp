@@ -244,6 +244,24 @@ class ExactlyOnceChecker final : public Checker {
                                      : "lower --rate, or state a deadline in `workload.within_ms`");
   }
 
+  // A backlog may drain newest first, or by priority. Being overtaken then says nothing.
+  static bool drains_out_of_order(const FinalReads& reads, const RequestFates& requests) {
+    Time newest_at_first{};
+    std::vector<Time> later;  // when the requests that arrived during the final reads were sent
+    for (const auto& [element, request] : requests) {
+      if (request.first_read == nullptr) continue;
+      const Time sent = request.attempts.front()->invoke_time;
+      if (request.first_read->invoked_at > reads.first->invoked_at) {
+        later.push_back(sent);
+      } else {
+        newest_at_first = std::max(newest_at_first, sent);
+      }
+    }
+    return std::ranges::count_if(later, [&](Time sent) {
+             return sent + std::chrono::seconds(1) < newest_at_first;
+           }) >= min_stalled_requests;
+  }
+
   static void report_missing(const FinalReads& reads, const RequestFates& requests,
                              const std::vector<const RequestFate*>& missing, bool is_draining,
                              PropertyFindings& findings) {
@@ -258,12 +276,14 @@ class ExactlyOnceChecker final : public Checker {
       return request->attempts.front()->invoked_at > newest_arrived;
     };
     const bool has_backlog = std::ranges::count_if(missing, is_newer) >= min_stalled_requests;
+    const bool is_unordered = is_draining && drains_out_of_order(reads, requests);
     const std::string waited = short_time(reads.length());
     for (const RequestFate* request : missing) {
       // The backlog is not ahead of a request that much later ones have overtaken.
       const bool is_overtaken =
           is_draining && request->acknowledged->invoke_time + std::chrono::seconds(1) < newest_sent;
-      const bool is_lost = request->first_read != nullptr || !has_backlog || is_overtaken;
+      const bool is_lost =
+          request->first_read != nullptr || (!is_unordered && (!has_backlog || is_overtaken));
       const auto make = [&] {
         const char* const why = is_lost       ? ""
                                 : is_draining ? ", behind a backlog that was still draining"

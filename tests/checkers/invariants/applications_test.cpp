@@ -138,6 +138,14 @@ TEST(ExactlyOnce, a_request_that_later_ones_overtook_is_not_behind_the_backlog) 
   EXPECT_EQ(application_verdict(*make_exactly_once_checker({true, Duration()}), steps), "lost");
 }
 
+TEST(ExactlyOnce, a_backlog_that_drains_newest_first_is_late) {
+  std::vector<ApplicationStep> steps;
+  for (int element = 1; element <= 9; ++element) steps.push_back({element, "add", element});
+  steps.push_back({10, "read", "final", Value::list({8, 9})});
+  steps.push_back({11, "read", "final", Value::list({5, 6, 7, 8, 9})});
+  EXPECT_EQ(application_verdict(*make_exactly_once_checker({true, Duration()}), steps), "late");
+}
+
 TEST(ExactlyOnce, a_list_that_is_known_to_be_whole_has_no_pages) {
   std::vector<ApplicationStep> steps;
   for (int element = 1; element <= 8; ++element) steps.push_back({0, "add", element});
