@@ -8,6 +8,8 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
+#include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/remaining_rows.hpp"
 
@@ -41,14 +43,27 @@ std::size_t acknowledged_updates(const JudgedRun& run) {
   return elements.size() + others;
 }
 
+// A query with GROUP BY may return the whole backlog as one row that ends with its count.
+std::size_t backlog_of(const BrokenInvariant& broken, const TargetManifest& manifest) {
+  static const LogExpression counts(R"(count\([^)]*\)(\s+as\s+\w+)?\s+from\b.*\bgroup by\b)");
+  static const LogExpression last_number(R"((\d+)\]\)$)");
+  const auto invariant =
+      std::ranges::find(manifest.invariants, broken.property, &SqlInvariant::name);
+  const std::size_t rows = remaining_rows(broken);
+  if (rows != 1 || invariant == manifest.invariants.end()) return rows;
+  const std::string sql = strings::replace_all(strings::lower_case(invariant->sql), "\n", " ");
+  if (!counts.matches_line(sql)) return rows;
+  return static_cast<std::size_t>(last_number.number_in(broken.what, 1).value_or(1));
+}
+
 // Whether the only anomalies are eventual invariants, and one has a row left for every update.
-bool has_untouched_backlog(const JudgedRun& run) {
+bool has_untouched_backlog(const JudgedRun& run, const TargetManifest& manifest) {
   const auto is_other_anomaly = [](const Verdict& verdict) {
     return verdict.validity == Validity::invalid && verdict.checker != checks::invariants;
   };
   std::set<std::size_t> rows;
   for (const BrokenInvariant& broken : run.record.broken_invariants)
-    rows.insert(remaining_rows(broken));
+    rows.insert(backlog_of(broken, manifest));
   return !rows.empty() && !rows.contains(0) && *rows.rbegin() >= acknowledged_updates(run) &&
          std::ranges::none_of(run.judgement.verdicts, is_other_anomaly);
 }
@@ -56,7 +71,7 @@ bool has_untouched_backlog(const JudgedRun& run) {
 }  // namespace
 
 void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest) {
-  const bool has_backlog = has_untouched_backlog(run);
+  const bool has_backlog = has_untouched_backlog(run, manifest);
   if (!has_backlog && !shows_no_update(run)) return;
   for (const NodeRecord& node : run.record.nodes) {
     const Service* const service = service_of_node(manifest, node.name);

@@ -201,6 +201,12 @@ class SqlInvariantWatch final : public RunObserver {
             query.invariant.name, fmt::join(query.empty_tables, "` and `"),
             has_worker_ ? "; if a worker should write them, read its log" : ""));
       }
+      if (query.has_held_at_end && has_unknown_age_limit(query.invariant.sql)) {
+        record.warnings.push_back(fmt::format(
+            "invariant `{}` does arithmetic on the current time; if it ignores young rows, the run "
+            "may have ended before any was old enough",
+            query.invariant.name));
+      }
       const bool is_draining = query.violation && query.invariant.is_eventual &&
                                (!is_overdue(query) || query.hides_progress);
       if (query.violation && !is_draining) {

@@ -17,7 +17,11 @@ TEST(RowAge, each_usual_way_to_say_older_than_is_read) {
         "at < NOW() - INTERVAL 30 SECOND", "at < DATE_SUB(NOW(3), INTERVAL 30 SECOND)",
         "now() - o.at > '30 sec'::interval", "at + interval '30' second < now()",
         "now() > at + interval '30000 ms'", "now() - interval '30 s' > at",
-        "at <\n  now() - interval '30 seconds'"}) {
+        "at < (now() AT TIME ZONE 'utc') - interval '30 seconds'",
+        "at < timezone('utc', now()) - interval '30 seconds'",
+        "now() - coalesce(claimed_at, at) > interval '30 seconds'",
+        "age(now(), at) > interval '30 seconds'", "TIMESTAMPDIFF(SECOND, at, NOW()) > 30",
+        "extract(epoch FROM (now() - at)) > 30", "at <\n  now() - interval '30 seconds'"}) {
     EXPECT_EQ(age_in(condition), 30'000) << condition;
   }
   EXPECT_EQ(age_in("at < now() - interval '2 minutes'"), 120'000);
@@ -29,6 +33,12 @@ TEST(RowAge, a_condition_that_keeps_young_rows_has_none) {
                                 "now() < at + interval '20 s'", "expires < now()", "true"}) {
     EXPECT_EQ(age_in(condition), 0) << condition;
   }
+}
+
+TEST(RowAge, other_arithmetic_on_the_time_is_noticed) {
+  EXPECT_TRUE(has_unknown_age_limit("SELECT id FROM t WHERE at < now() - ttl * interval '1 s'"));
+  EXPECT_FALSE(has_unknown_age_limit("SELECT id FROM t WHERE at < now() - interval '1 s'"));
+  EXPECT_FALSE(has_unknown_age_limit("SELECT id FROM t WHERE run_at < now()"));
 }
 
 }  // namespace

@@ -34,6 +34,10 @@ expect_output 'no work was seen either'
 # A worker that has done none of the jobs may have a wrong address. One that leaves some is to blame.
 run 2 --settle 1s
 expect_output 'row left for every update, so worker may never have worked'
+sed -i.plain '/^drains/s/SELECT n FROM jobs/SELECT n > 0, count(*) FROM jobs GROUP BY 1/' target.toml
+run 2 --settle 1s
+expect_output 'row left for every update'
+mv target.toml.plain target.toml
 sed -i '/^drains/s/FROM jobs/& WHERE n % 2 = 0/' target.toml
 run 1 --settle 1s
 expect_output 'still returned'
