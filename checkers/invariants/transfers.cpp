@@ -176,13 +176,19 @@ bool Ledger::is_reversed(const Value& balances) const {
 bool is_declined_transfer(Outcome outcome, const std::optional<std::string>& error) {
   if (outcome != Outcome::fail || !error) return false;
   if (error->starts_with("precondition-failed")) return true;
+  std::string text = strings::lower_case(*error);
+  // A conflict says nothing about the funds, but its message may quote `SET balance = ...`.
+  if (strings::contains_any(
+          text, {"txn-conflict", "deadlock", "serializ", "lock wait", "timeout", "foreign key"})) {
+    return false;
+  }
+  if (strings::contains(text, " at raise")) return true;  // a function's own error in PostgreSQL
+  text = text.substr(0, text.find("\\ncontext:"));
   return strings::contains_any(
-             strings::lower_case(*error),
-             {"status 400", "status 402", "status 403", "status 422", "insufficient", "funds",
-              "balance", "not enough", "overdra",
-              // A function's own error, or a column that must not be negative
-              " at raise", "check constraint", "constraint `", "unsigned value"}) &&
-         !strings::contains(*error, "foreign key");
+      text, {"status 400", "status 402", "status 403", "status 422", "insufficient", "funds",
+             "balance", "not enough", "overdra",
+             // A procedure's own error in MySQL, or a column that must not be negative
+             "(1644)", "check constraint", "constraint `", "unsigned value"});
 }
 
 Verdict TransfersChecker::check(const History& history, const CheckBudget&) const {

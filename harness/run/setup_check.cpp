@@ -142,7 +142,7 @@ std::string general_advice(const std::string& error, const std::string& operatio
     return "Set `client.acquire_answer` to a whole number that increases, and stays below 2^63.";
   }
   if (says("no changed row")) {
-    return "Check its condition. If a trigger or a rule stores the row elsewhere, end the request "
+    return "Check its condition. If a PostgreSQL trigger stores the row elsewhere, end the request "
            "with `; SELECT true`.";
   }
   if (says("lacks RETURNING")) return "Have the statement return the value.";
@@ -199,8 +199,9 @@ std::string general_advice(const std::string& error, const std::string& operatio
     return "Check the server's log, and the addresses and ports of what it depends on.";
   }
   if (is_http && says("status ")) {
-    return fmt::format("Check the method, the path, the headers and the body of `client.{}`.",
-                       operation);
+    return fmt::format("Check the method, the path, the headers and the body of `client.{}`{}.",
+                       operation,
+                       http_status_in(error) == 500 ? ", and the server's log and settings" : "");
   }
   if (is_http && !transport_failure_of(error)) {
     return fmt::format("Check `client.{}` and the node's log.", operation);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checkers/strings.hpp"
+#include "harness/plan/log_expression.hpp"
 #include "live/clients/conversation.hpp"
 
 namespace faultrig::live {
@@ -42,9 +43,15 @@ bool is_single_write(const std::string& sql) {
          (text.starts_with("insert") || text.starts_with("update") || text.starts_with("delete"));
 }
 
-bool is_single_call(const std::string& sql) {
-  const std::string text = strings::lower_case(strings::trim(sql, " \t\r\n;"));
-  return !strings::contains(text, ";") && text.starts_with("call");
+bool ends_with_call(const std::string& sql) {
+  static const LogExpression call(R"((^|;)\s*call\s[^;]*(;\s*commit)?[\s;]*$)");
+  return call.matches_line(strings::lower_case(sql));
+}
+
+bool may_commit_early(const std::string& sql) {
+  static const LogExpression commit(
+      R"((\bcommit\b|\bprepare\s+transaction\b|(;|\*/|--[^\n]*\n)\s*end\b)[^;]*;[\s;]*[^\s;])");
+  return commit.matches_line(strings::lower_case(sql));
 }
 
 bool is_declining_result(const std::string& type, const Value& result) {

@@ -16,8 +16,12 @@ namespace faultrig::live {
 // Returns whether the text is one INSERT, UPDATE or DELETE, whose row count shows all that it did.
 bool is_single_write(const std::string& sql);
 
-// Returns whether the text is one CALL of a procedure.
-bool is_single_call(const std::string& sql);
+// Returns whether the last statement of the text, apart from a COMMIT, calls a procedure.
+bool ends_with_call(const std::string& sql);
+
+// Returns whether one of these PostgreSQL statements may commit before the last. Otherwise they are
+// one transaction, so after an error none of them has an effect.
+bool may_commit_early(const std::string& sql);
 
 // Returns whether this result of a script, a function or a query declines an operation of that
 // type.

@@ -33,6 +33,9 @@
 #define mysql_free_result FAULTRIG_LAZY(mariadb, mysql_free_result)
 #define mysql_get_socket FAULTRIG_LAZY(mariadb, mysql_get_socket)
 #define mysql_init FAULTRIG_LAZY(mariadb, mysql_init)
+#define mysql_more_results FAULTRIG_LAZY(mariadb, mysql_more_results)
+#define mysql_next_result_cont FAULTRIG_LAZY(mariadb, mysql_next_result_cont)
+#define mysql_next_result_start FAULTRIG_LAZY(mariadb, mysql_next_result_start)
 #define mysql_num_fields FAULTRIG_LAZY(mariadb, mysql_num_fields)
 #define mysql_options FAULTRIG_LAZY(mariadb, mysql_options)
 #define mysql_real_connect_cont FAULTRIG_LAZY(mariadb, mysql_real_connect_cont)
@@ -282,8 +285,24 @@ class MysqlSession final : public SqlSession {
       status = ::mysql_real_query_cont(&error, connection_, seen);
     }
     if (error != 0) throw_error();
+    SqlRows rows = co_await read_result();
+    // A procedure sends each of its result sets, and then its own outcome.
+    while (::mysql_more_results(connection_) != 0) {
+      status = ::mysql_next_result_start(&error, connection_);
+      while (status != 0) {
+        const int seen = co_await wait(status);
+        status = ::mysql_next_result_cont(&error, connection_, seen);
+      }
+      if (error > 0) throw_error();
+      SqlRows next = co_await read_result();
+      if (next.is_query) rows = std::move(next);
+    }
+    co_return rows;
+  }
+
+  asio::awaitable<SqlRows> read_result() {
     MYSQL_RES* stored = nullptr;
-    status = ::mysql_store_result_start(&stored, connection_);
+    int status = ::mysql_store_result_start(&stored, connection_);
     while (status != 0) {
       const int seen = co_await wait(status);
       status = ::mysql_store_result_cont(&stored, connection_, seen);

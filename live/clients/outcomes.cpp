@@ -153,6 +153,8 @@ OutcomeTable mysql_outcomes() {
       {"1290", ResponseClass::refused, "MySQL manual, Server Error Message Reference: --read-only"},
       {"1836", ResponseClass::refused,
        "MySQL manual, Server Error Message Reference: read-only mode"},
+      {"3819", ResponseClass::refused, "MySQL manual, CHECK Constraints: the statement fails"},
+      {"45000", ResponseClass::refused, "MySQL manual, SIGNAL Statement: a user-defined exception"},
       {"40003", ResponseClass::unknown, "SQL standard: statement completion unknown"},
       {"40xxx", ResponseClass::conflict, "SQL standard: transaction rollback"},
       {"21xxx", ResponseClass::refused, rolled_back},

@@ -11,6 +11,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/history/whole.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/declined_statements.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/sql_parameters.hpp"
 #include "live/http/message.hpp"
@@ -103,8 +104,10 @@ class RawSqlConversation final : public ProtocolSession {
     } catch (const std::invalid_argument& error) {
       answer = error_response_body(ErrorCode::malformed_request, error.what());
     } catch (const SqlRefusal& error) {
-      // An earlier statement may have committed, or left a transaction open.
-      if (bound.has_several_statements) throw ConnectionLost(error.what());
+      if (bound.has_several_statements && may_commit_early(bound.text))
+        throw ConnectionLost(error.what());
+      // The error may leave a transaction open, which a MySQL procedure would commit next time.
+      if (bound.has_several_statements || (is_mysql && ends_with_call(bound.text))) hang_up();
       answer = error_response_body(!may_have_been_sent() ? ErrorCode::temporarily_unavailable
                                    : error.is_conflict   ? ErrorCode::txn_conflict
                                                          : ErrorCode::abort,

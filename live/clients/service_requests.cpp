@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -131,9 +132,12 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   const bool may_aggregate =
       is_list && !settings.options.has(type + "_answer") &&
       strings::contains_any(strings::lower_case(text), {"agg(", "group_concat(", "array("});
-  // PostgreSQL has no row count for a procedure.
-  const bool is_procedure = dialect == SqlDialect::postgres && is_single_call(text);
-  route.decode = [type, is_list, may_aggregate, is_procedure, is_write = is_single_write(text),
+  // A procedure has no row count in PostgreSQL, nor in MySQL if it ends with COMMIT.
+  const auto lacks_row_count = std::make_shared<std::atomic<bool>>(ends_with_call(text));
+  // Otherwise a row may be that of an earlier statement.
+  const bool is_single = !strings::contains(strings::trim(text, " \t\r\n;"), ";");
+  route.decode = [type, is_list, may_aggregate, lacks_row_count, is_single,
+                  is_write = is_single_write(text),
                   path = settings.options.text(type + "_answer", ""),
                   picker = answer_picker(settings, type)](const Value& answer) {
     const bool has_changed = answer.integer_or("changed", 0) > 0;
@@ -157,7 +161,9 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
     }
     if (!is_write && type == "acquire" && !has_changed && fields.as_list().empty())
       return declined_with(fields);
-    const bool has_returned = is_procedure && (type != "cas" || !fields.as_list().empty());
+    if (has_changed) *lacks_row_count = false;
+    const bool has_returned =
+        (is_single && !fields.as_list().empty()) || (*lacks_row_count && type != "cas");
     if (!returns_value(type) && !has_changed && !has_returned) {
       return error_response_body(ErrorCode::crash, "the statement reported no changed row");
     }
@@ -215,6 +221,18 @@ ClientMaker http_template_client(const Service& service, const ClientSettings& m
   return http_client(settings);
 }
 
+// The lists under [client] also apply to a database, unless its service has its own.
+Service with_outcome_lists(Service service, const ClientSettings& main) {
+  Options& own = service.node.client;
+  if (own.has("refusals") || own.has("unknown")) return service;
+  for (const char* key : {"refusals", "unknown"}) {
+    if (!main.options.has(key)) continue;
+    const Options::Entry& entry = main.options.entries().at(key);
+    own.set(key, entry.value, entry.line, entry.column);
+  }
+  return service;
+}
+
 ServiceRoute route_of_template(const ClientSettings& settings, const TargetManifest& manifest,
                                const std::string& type) {
   const SourcePlace place = settings.options.place(type);
@@ -222,8 +240,9 @@ ServiceRoute route_of_template(const ClientSettings& settings, const TargetManif
   const Service& service = named_service(manifest, service_of_template(text), place);
   text.erase(0, text.find_first_not_of(' ', service.name.size() + 1));
   const std::string protocol = protocol_of(service);
-  ServiceRoute route{replica_names(service).front(),
-                     raw_service_client(service, settings.run, place)};
+  ServiceRoute route{
+      replica_names(service).front(),
+      raw_service_client(with_outcome_lists(service, settings), settings.run, place)};
   if (protocol == "http") {
     route.clients = http_template_client(service, settings, type, text);
     return route;

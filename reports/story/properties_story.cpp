@@ -380,10 +380,11 @@ void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
     if (verdict.checker == "unique-ids" && first.operations.size() > 1) {
       const auto pair = std::span(first.operations).first(2);  // later copies prove nothing more
       chapter.headline = capital(chapter.steps.front().text);
+      const auto [earlier, later] = std::ranges::minmax(
+          pair.front(), pair.back(), {}, [](const Operation& one) { return ended_at(one); });
       chapter.steps.front().text = fmt::format(
-          "{} returned it at {}, and {} at {}.", pair.front().node, seconds(ended_at(pair.front())),
-          pair.front().node == pair.back().node ? "again" : pair.back().node,
-          seconds(ended_at(pair.back())));
+          "{} returned it at {}, and {} at {}.", earlier.node, seconds(ended_at(earlier)),
+          earlier.node == later.node ? "again" : later.node, seconds(ended_at(later)));
       chapter.faults = active_faults(
           *report.record, pair, SuspectPeriod{pair.front().invoke_time, ended_at(pair.back())});
     }

@@ -74,6 +74,8 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_misdirected_releases,
                              explain_by_own_results,
                              explain_by_dequeued_ids,
+                             explain_by_peeking,
+                             explain_by_default_amount,
                              explain_by_soft_deletes,
                              explain_by_cursor,
                              explain_by_pairs,

@@ -149,6 +149,8 @@ std::string explain_by_swapped_accounts(const InvalidRun& run);
 // Returns advice if a bank's anomaly disappears when one side of each transfer is account 0, as for
 // a field that the server does not know, and otherwise "".
 std::string explain_by_default_account(const InvalidRun& run);
+// Returns advice if a bank's anomaly disappears when every transfer moves 1, and otherwise "".
+std::string explain_by_default_amount(const InvalidRun& run);
 // Returns advice if `client.answer` takes the first of several items, and no key's value ever
 // changes, and otherwise "".
 std::string explain_by_oldest_version(const InvalidRun& run);
@@ -177,6 +179,8 @@ std::string explain_by_pending_work(const InvalidRun& run);
 std::string explain_by_own_results(const InvalidRun& run);
 // Returns an explanation if dequeues seem to return row IDs instead of values.
 std::string explain_by_dequeued_ids(const InvalidRun& run);
+// Returns an explanation if the dequeue is a statement or a command that removes nothing.
+std::string explain_by_peeking(const InvalidRun& run);
 // Returns an explanation if a script or a function seems to decline transfers without an error.
 std::string explain_by_silent_transfers(const InvalidRun& run);
 // Returns an explanation if the read is a Redis command that lists names with values or scores.

@@ -41,7 +41,7 @@ bool has_own_result(const InvalidRun& run, const std::string& f) {
       !command.empty() && strings::contains(strings::trim(request, " \t\r\n;"), ";");
   return has_several_statements || command.starts_with("eval") || command == "fcall" ||
          command == "select" || command == "with" || command == "call" ||
-         strings::contains(strings::lower_case(request), "case when");
+         strings::contains_any(strings::lower_case(request), {"case when", "=if(", "= if("});
 }
 
 std::string explain_by_own_results(const InvalidRun& run) {
@@ -99,6 +99,20 @@ std::string explain_by_dequeued_ids(const InvalidRun& run) {
   if (std::ranges::includes(sent, dequeued) && !lacks_newest) return "";
   return "dequeues may have returned row IDs; only the first column of `client.dequeue` counts, so "
          "return nothing but the value";
+}
+
+std::string explain_by_peeking(const InvalidRun& run) {
+  constexpr std::string_view reads[] = {"lindex", "lrange", "zrange", "srandmember", "xrange"};
+  const std::string request = run.client().text("dequeue", "");
+  const std::string command = command_of_request(run, "dequeue");
+  // Without parentheses, a query calls no function that could remove the row.
+  const bool is_plain_query =
+      command == "select" &&
+      strings::trim(request, " \t\r\n;").find_first_of("(;") == std::string_view::npos;
+  return run.record().plan.workload == "queue" &&
+                 (is_plain_query || strings::is_among(command, reads))
+             ? "`client.dequeue` only reads an item; have it remove the item too"
+             : "";
 }
 
 std::string explain_by_silent_transfers(const InvalidRun& run) {

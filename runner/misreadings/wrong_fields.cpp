@@ -649,6 +649,24 @@ std::string explain_by_missing_owner(const InvalidRun& run) {
          "unable to tell the clients apart";
 }
 
+std::string explain_by_default_amount(const InvalidRun& run) {
+  if (run.record().plan.workload != "bank" || run.is_violated("bank")) return "";
+  std::vector<Operation> operations = run.copy_of_operations();
+  for (Operation& one : operations) {
+    if (one.f != "transfer") continue;
+    // With many unknown outcomes, a bank that loses transfers could fit this reading too.
+    if (one.outcome == Outcome::info) return "";
+    one.input = Value::map({{"amount", 1},
+                            {"from", one.input.field_or_nil("from")},
+                            {"to", one.input.field_or_nil("to")}});
+    if (one.outcome == Outcome::ok) one.output = one.input;
+  }
+  return run.recheck(operations) == Validity::valid && !run.shows_no_update()
+             ? "there is no anomaly if every `transfer` moves 1, whatever its amount; check the "
+               "name of the field or parameter that holds {amount} in `client.transfer`"
+             : "";
+}
+
 std::string explain_by_default_account(const InvalidRun& run) {
   if (run.record().plan.workload != "bank") return "";
   for (const auto& [side, other] : {std::pair("from", "to"), std::pair("to", "from")}) {

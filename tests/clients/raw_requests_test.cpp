@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/json.hpp"
+#include "live/clients/declined_statements.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/sql_parameters.hpp"
 
@@ -52,6 +53,24 @@ TEST(Answers, a_path_continues_into_json_that_is_stored_as_text) {
             Value::list({1, 2}));
   EXPECT_EQ(value_at_json_path(Value::list({"id"}), "*.id"), std::nullopt);
   EXPECT_EQ(value_at_json_path(Value("null"), "*"), std::nullopt);
+}
+
+TEST(SqlStatements, are_one_transaction_unless_one_commits_before_the_last) {
+  for (const char* sql : {"UPDATE a SET n = 1; UPDATE b SET n = 1", "BEGIN;\nCALL f();\nCOMMIT;\n",
+                          "BEGIN; UPDATE a SET n = CASE WHEN b THEN 1 END; SELECT 1; END"}) {
+    EXPECT_FALSE(may_commit_early(sql)) << sql;
+  }
+  for (const char* sql : {"BEGIN; CALL f(); COMMIT; SELECT 1", "BEGIN; CALL f();\nEND;\nSELECT 1",
+                          "BEGIN; CALL f(); -- done\nEND; SELECT 1"}) {
+    EXPECT_TRUE(may_commit_early(sql)) << sql;
+  }
+}
+
+TEST(SqlStatements, end_with_a_call_also_before_a_commit) {
+  EXPECT_TRUE(ends_with_call("call f($1);"));
+  EXPECT_TRUE(ends_with_call("BEGIN;\nCALL f($1);\nCOMMIT"));
+  EXPECT_FALSE(ends_with_call("CALL f($1); UPDATE a SET n = 1 WHERE n = 0"));
+  EXPECT_FALSE(ends_with_call("UPDATE calls SET n = 1"));
 }
 
 }  // namespace

@@ -168,6 +168,11 @@ TEST(Transfers, a_bank_may_decline_with_several_statuses) {
   }
   EXPECT_FALSE(is_declined_transfer(Outcome::fail,
                                     "abort: a foreign key constraint fails (CONSTRAINT `fk`)"));
+  for (const char* error :
+       {"txn-conflict: ERROR: deadlock detected: UPDATE a SET balance = 3",
+        R"(abort: ERROR: cannot extend file\nCONTEXT: SQL "SET balance = 3")"}) {
+    EXPECT_FALSE(is_declined_transfer(Outcome::fail, error)) << error;
+  }
   EXPECT_FALSE(is_declined_transfer(Outcome::fail, "not-sent: Connection refused"));
 }
 

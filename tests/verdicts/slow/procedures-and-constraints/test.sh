@@ -23,6 +23,8 @@ run 2 queue "$enqueue" 'dequeue = "db: SELECT * FROM pop()"'
 expect_output 'row IDs'
 run 2 queue "$enqueue" 'dequeue = "db: SELECT 1 FROM pop()"'
 expect_output 'none of the .* values sent'
+run 2 queue "$enqueue" 'dequeue = "db: SELECT value FROM items ORDER BY id LIMIT 1"'
+expect_output 'only reads an item'
 
 run 2 counter 'add = "db: UPDATE accounts SET cents = cents + {delta} WHERE id = 0"' \
   'read = "db: SELECT 1000 - cents FROM accounts WHERE id = 0"'
@@ -37,3 +39,10 @@ expect_output 'must replace values too'
 run 3 set 'add = "db: INSERT INTO redirected VALUES ({element})"' 'read = "db: SELECT value FROM items"'
 expect_output 'end the request with .; SELECT true.'
 run 0 set 'add = "db: INSERT INTO redirected VALUES ({element}); SELECT true"' 'read = "db: SELECT value FROM items"'
+
+# A conflict declines nothing, although its message quotes a column called `balance`.
+sed -i 's/cents/balance/g; /FOR UPDATE;/s/.*/  SELECT pg_sleep(0.05);/' schema.sql
+sed -i 's/AND amount <> ignored/AND (SELECT balance FROM accounts WHERE id = source) >= amount/' schema.sql
+run 0 bank "${balances/cents/balance}" \
+  'transfer = "db: BEGIN ISOLATION LEVEL SERIALIZABLE; CALL transfer({from}, {to}, {amount}, 0); COMMIT"'
+grep -q txn-conflict runs/latest/history.jsonl || fail "no transfer had a conflict"
