@@ -194,6 +194,17 @@ void doubt_errors_of_missing_keys(JudgedRun& run) {
                              printable(error_for_users(example->error.value_or("")))));
 }
 
+// A lost value that nobody writes again stays unreadable, and the loss is the better explanation.
+void explain_unreadable_key(JudgedRun& run) {
+  const auto verdict =
+      std::ranges::find(run.judgement.verdicts, checks::activity, &Verdict::checker);
+  if (verdict == run.judgement.verdicts.end() || verdict->why.cause != UnknownCause::no_success)
+    return;
+  const auto known = std::ssize(verdict->reasons);
+  doubt_errors_of_missing_keys(run);
+  std::ranges::rotate(verdict->reasons, verdict->reasons.begin() + known);
+}
+
 void note_watch_of_queue(JudgedRun& run) {
   const auto verdict = std::ranges::find(run.judgement.verdicts, "total-queue", &Verdict::checker);
   const auto operations = run.history.operations();
@@ -263,10 +274,13 @@ void doubt_reused_etag(JudgedRun& run, const live::ClientRun& clients) {
 
 void warn_of_blind_spots(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
-  if (run.judgement.validity != Validity::valid || !plan.has_own_manifest()) return;
+  if (!plan.has_own_manifest()) return;
+  const bool has_registers = plan.workload == "register" || plan.workload == "cache";
+  if (has_registers && run.judgement.validity == Validity::unknown) explain_unreadable_key(run);
+  if (run.judgement.validity != Validity::valid) return;
   warn_of_idle_nodes(run);
   note_watch_of_queue(run);
-  if (plan.workload == "register" || plan.workload == "cache") {
+  if (has_registers) {
     doubt_errors_of_missing_keys(run);
     return doubt_unreadable_values(run);
   }

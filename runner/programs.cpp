@@ -296,6 +296,8 @@ std::string ask_for_version(const RunPlan& plan, const TargetManifest& manifest)
   std::istringstream lines(result.exit_code == 0 ? result.output : "");
   for (std::string line; std::getline(lines, line);) {
     if (line.find_first_of("0123456789") == std::string::npos) continue;
+    if (line.starts_with('/'))
+      line.erase(0, line.rfind('/', line.find(' ')) + 1);  // as mysqld does
     return visible_line(line.substr(0, max_length));
   }
   return "";

@@ -145,7 +145,8 @@ std::string general_advice(const std::string& error, const std::string& operatio
     return "Check its condition. If a PostgreSQL trigger stores the row elsewhere, end the request "
            "with `; SELECT true`.";
   }
-  if (says("lacks RETURNING")) return "Have the statement return the value.";
+  if (says("lacks RETURNING"))
+    return "Have the statement return the value. In MySQL, call a procedure that selects it.";
   if (says("expected one row")) return "Select the column itself, without an aggregate.";
   if (says("out of range") && (operation == "write" || operation == "cas") && !says("ndex")) {
     return "If keys have a value before their first write, clients send values up to 15 million. "

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "checkers/strings.hpp"
-#include "harness/plan/log_expression.hpp"
 #include "live/clients/conversation.hpp"
 
 namespace faultrig::live {
@@ -37,23 +36,6 @@ Value complete_update(CasResponses& learned, const Value& zero, const CasRespons
 
 }  // namespace
 
-bool is_single_write(const std::string& sql) {
-  const std::string text = strings::lower_case(strings::trim(sql, " \t\r\n;"));
-  return !strings::contains(text, ";") &&
-         (text.starts_with("insert") || text.starts_with("update") || text.starts_with("delete"));
-}
-
-bool ends_with_call(const std::string& sql) {
-  static const LogExpression call(R"((^|;)\s*call\s[^;]*(;\s*commit)?[\s;]*$)");
-  return call.matches_line(strings::lower_case(sql));
-}
-
-bool may_commit_early(const std::string& sql) {
-  static const LogExpression commit(
-      R"((\bcommit\b|\bprepare\s+transaction\b|(;|\*/|--[^\n]*\n)\s*end\b)[^;]*;[\s;]*[^\s;])");
-  return commit.matches_line(strings::lower_case(sql));
-}
-
 bool is_declining_result(const std::string& type, const Value& result) {
   const bool is_below_one = result.is_integer() && result.as_integer() < 1;
   if (type == "acquire") return is_below_one || result.is_nil();
@@ -78,6 +60,19 @@ bool is_redis_refusal(const std::vector<std::string>& words, const std::string& 
 Value declined_with(const Value& result) {
   return error_response_body(ErrorCode::precondition_failed,
                              "the result was " + result.to_string());
+}
+
+bool TransferFlags::declines(const Value& result) {
+  constexpr int min_successes = 3;
+  const std::lock_guard lock(mutex_);
+  if (successes_ == 0) success_ = result;
+  if (result == success_ && (result == Value(1) || result == Value(2))) {  // or two changed rows
+    successes_ = std::min(successes_ + 1, min_successes);
+    return false;
+  }
+  is_flag_ = is_flag_ && successes_ == min_successes &&
+             (result.is_nil() || (result.is_integer() && result.as_integer() < 1));
+  return is_flag_;
 }
 
 ZeroResults::Correction ZeroResults::begin(const Value& request) {

@@ -13,16 +13,6 @@
 
 namespace faultrig::live {
 
-// Returns whether the text is one INSERT, UPDATE or DELETE, whose row count shows all that it did.
-bool is_single_write(const std::string& sql);
-
-// Returns whether the last statement of the text, apart from a COMMIT, calls a procedure.
-bool ends_with_call(const std::string& sql);
-
-// Returns whether one of these PostgreSQL statements may commit before the last. Otherwise they are
-// one transaction, so after an error none of them has an effect.
-bool may_commit_early(const std::string& sql);
-
 // Returns whether this result of a script, a function or a query declines an operation of that
 // type.
 bool is_declining_result(const std::string& type, const Value& result);
@@ -33,6 +23,21 @@ bool is_redis_refusal(const std::vector<std::string>& words, const std::string& 
 
 // Returns the error response for a request that was declined with this result.
 Value declined_with(const Value& result);
+
+// Learns whether a run's transfers return a flag, as in MySQL and Redis, which have no Booleans. A
+// 0 could otherwise be the new balance. Thread-safe.
+class TransferFlags {
+ public:
+  // Returns whether the result is below 1 or null, after the first few were all 1 or all 2, and no
+  // other has been seen.
+  bool declines(const Value& result);
+
+ private:
+  std::mutex mutex_;
+  Value success_;
+  int successes_ = 0;
+  bool is_flag_ = true;
+};
 
 // Corrects the responses of a run's scripts and queries that returned 0. That usually declines, but
 // it may also be a key, the reply of a successful HSET, or a lock's first token. A null from a

@@ -1,11 +1,13 @@
 #include "live/clients/http_template.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
 
 #include "checkers/history/json.hpp"
+#include "checkers/history/shown_text.hpp"
 #include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
 #include "harness/archives.hpp"
@@ -78,6 +80,15 @@ bool collect_picked(const Value& value, std::string_view path, Value::List& foun
   const auto index = whole<std::size_t>(name);
   return value.is_list() && index && *index < value.as_list().size() &&
          descend(value.as_list()[*index]);
+}
+
+bool is_binary(std::string_view text) {
+  while (!text.empty()) {
+    const std::size_t length = first_character(text).length;
+    if (length == 0) return true;
+    text.remove_prefix(length);
+  }
+  return false;
 }
 
 }  // namespace
@@ -250,6 +261,10 @@ Value workload_response(const std::string& workload, const std::string& type, co
       balances.emplace_back(std::to_string(balances.size()), balance);
     }
     body.emplace_back("balances", value.is_list() ? Value(std::move(balances)) : value);
+  } else if (type == "generate" && value.is_string() && is_binary(value.as_string())) {
+    // A history holds only UTF-8, in which different binary IDs would look alike.
+    const std::vector<unsigned char> bytes(value.as_string().begin(), value.as_string().end());
+    body.emplace_back("id", fmt::format("0x{:02x}", fmt::join(bytes, "")));
   } else if (returns_value(type)) {
     body.emplace_back(type == "generate" ? "id" : type == "acquire" ? "token" : "value", value);
   }

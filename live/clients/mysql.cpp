@@ -285,7 +285,8 @@ class MysqlSession final : public SqlSession {
       status = ::mysql_real_query_cont(&error, connection_, seen);
     }
     if (error != 0) throw_error();
-    SqlRows rows = co_await read_result();
+    SqlRows rows;
+    co_await read_result(rows);
     // A procedure sends each of its result sets, and then its own outcome.
     while (::mysql_more_results(connection_) != 0) {
       status = ::mysql_next_result_start(&error, connection_);
@@ -294,13 +295,12 @@ class MysqlSession final : public SqlSession {
         status = ::mysql_next_result_cont(&error, connection_, seen);
       }
       if (error > 0) throw_error();
-      SqlRows next = co_await read_result();
-      if (next.is_query) rows = std::move(next);
+      co_await read_result(rows);
     }
     co_return rows;
   }
 
-  asio::awaitable<SqlRows> read_result() {
+  asio::awaitable<void> read_result(SqlRows& told) {
     MYSQL_RES* stored = nullptr;
     int status = ::mysql_store_result_start(&stored, connection_);
     while (status != 0) {
@@ -309,11 +309,11 @@ class MysqlSession final : public SqlSession {
     }
     const std::unique_ptr<MYSQL_RES, FreeMysqlResult> result(stored);
     if (result == nullptr && ::mysql_errno(connection_) != 0) throw_error();
-    SqlRows told;
     if (result == nullptr) {
-      told.changed = ::mysql_affected_rows(connection_);
-      co_return told;
+      if (!told.is_query) told.changed = ::mysql_affected_rows(connection_);
+      co_return;
     }
+    const std::size_t begin = told.rows.size();
     const unsigned columns = ::mysql_num_fields(result.get());
     const MYSQL_FIELD* const described = ::mysql_fetch_fields(result.get());
     told.is_query = true;
@@ -325,7 +325,7 @@ class MysqlSession final : public SqlSession {
         told.types.push_back(row[i] == nullptr ? SqlType::null : mysql_type(described[i].type));
       }
     }
-    co_return told;
+    told.results.push_back({begin, told.rows.size()});
   }
 
   void close() override {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
 #include "harness/lazy_library.hpp"
 #include "live/clients/client_keys.hpp"
@@ -279,19 +280,20 @@ class PostgresSession final : public SqlSession {
       code = state == nullptr ? "" : state;
       return;
     }
-    const std::string_view changed = ::PQcmdTuples(const_cast<PGresult*>(&result));
-    // A COMMIT has no count of its own, and keeps that of the statement before it.
-    if (std::string_view(::PQcmdStatus(const_cast<PGresult*>(&result))) != "COMMIT")
-      told.changed = 0;
-    told.is_query = told.is_query || status == PGRES_TUPLES_OK;
-    for (const char digit : changed) {
-      told.changed = told.changed * 10 + static_cast<std::uint64_t>(digit - '0');
+    const std::string_view command = ::PQcmdStatus(const_cast<PGresult*>(&result));
+    const std::string_view name = ::PQnfields(&result) > 0 ? ::PQfname(&result, 0) : "";
+    const bool is_auxiliary = name.starts_with("pg_") || name == "set_config";
+    // A COMMIT keeps the count of the statement before it, and a notification that of a write.
+    if (command != "COMMIT" && !(told.counts_writes && (is_auxiliary || command == "NOTIFY"))) {
+      told.changed =
+          whole<std::uint64_t>(::PQcmdTuples(const_cast<PGresult*>(&result))).value_or(0);
+      told.counts_writes = command.starts_with("INSERT") || command.starts_with("UPDATE") ||
+                           command.starts_with("DELETE") || command.starts_with("MERGE");
     }
-    if (::PQnfields(&result) > 0) {
-      const std::string_view name = ::PQfname(&result, 0);
+    told.is_query = told.is_query || status == PGRES_TUPLES_OK;
+    if (::PQnfields(&result) > 0 && !is_auxiliary) {
       const std::size_t begin = told.rows.size();
-      if (!name.starts_with("pg_") && name != "set_config")
-        told.results.push_back({begin, begin + static_cast<std::size_t>(::PQntuples(&result))});
+      told.results.push_back({begin, begin + static_cast<std::size_t>(::PQntuples(&result))});
     }
     for (int row = 0; row < ::PQntuples(&result); ++row) {
       std::vector<std::string>& fields = told.rows.emplace_back();

@@ -11,9 +11,9 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/history/whole.hpp"
 #include "live/clients/conversation.hpp"
-#include "live/clients/declined_statements.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/sql_parameters.hpp"
+#include "live/clients/sql_statements.hpp"
 #include "live/http/message.hpp"
 #include "live/node_commands.hpp"
 
@@ -82,6 +82,7 @@ class RawSqlConversation final : public ProtocolSession {
           "an SQL request needs the string `sql`, and may have the list `params`");
     }
     const bool is_mysql = settings_.options.text("protocol", "") == "mysql";
+    const SqlDialect dialect = is_mysql ? SqlDialect::mysql : SqlDialect::postgres;
     BoundSql bound;
     Value answer;
     const Transcriber& transcriber = settings_.run->transcriber;
@@ -91,8 +92,7 @@ class RawSqlConversation final : public ProtocolSession {
       set_unsent_reason("not logged in");
       co_await session_->connect(address);
       bound = bind_parameters(body.string_or("sql", ""),
-                              parameters.is_list() ? parameters.as_list() : Value::List(),
-                              is_mysql ? SqlDialect::mysql : SqlDialect::postgres,
+                              parameters.is_list() ? parameters.as_list() : Value::List(), dialect,
                               [this](std::string_view text) { return session_->quoted(text); });
       mark_sent();
       sent->push_back({.sent = transcriber.now(), .request = transcribed(bound.text)});
@@ -104,10 +104,10 @@ class RawSqlConversation final : public ProtocolSession {
     } catch (const std::invalid_argument& error) {
       answer = error_response_body(ErrorCode::malformed_request, error.what());
     } catch (const SqlRefusal& error) {
-      if (bound.has_several_statements && may_commit_early(bound.text))
-        throw ConnectionLost(error.what());
+      const SqlStatements statements(bound.text, dialect);
+      if (statements.may_commit_early()) throw ConnectionLost(error.what());
       // The error may leave a transaction open, which a MySQL procedure would commit next time.
-      if (bound.has_several_statements || (is_mysql && ends_with_call(bound.text))) hang_up();
+      if (bound.has_several_statements || (is_mysql && statements.ends_with_call())) hang_up();
       answer = error_response_body(!may_have_been_sent() ? ErrorCode::temporarily_unavailable
                                    : error.is_conflict   ? ErrorCode::txn_conflict
                                                          : ErrorCode::abort,
@@ -162,7 +162,7 @@ class RawSqlConversation final : public ProtocolSession {
       rows.emplace_back(std::move(fields));
     }
     if (const Value* const wanted = body.find(wanted_results);
-        wanted != nullptr && !result.results.empty()) {
+        wanted != nullptr && (!result.results.empty() || result.counts_writes)) {
       Value::List picked;
       for (const SqlRows::Range& range : result.results) {
         if (*wanted == Value("last")) picked.clear();

@@ -17,14 +17,14 @@ namespace {
 std::vector<LogExpression> age_conditions() {
   // Each means "older than", in the dialect of PostgreSQL or MySQL.
   constexpr std::string_view forms[] = {
-      R"(<=?[\s(]*{now}[\s)]*-\s*{interval})",
-      R"(<=?\s*date_sub\(\s*{now}\s*,\s*{interval})",
-      R"({now}[\s)]*-\s*{column}[\s)]*>=?\s*{interval})",
-      R"(\bage\(\s*{now}\s*,\s*{column}\s*\)\s*>=?\s*{interval})",
-      R"(timestampdiff\(\s*(?<unit>[a-z]+)\s*,\s*{column}\s*,\s*{now}\s*\)\s*>=?\s*{count})",
-      R"((?<unit>epoch)\s+from[\s(]+{now}[\s)]*-\s*{column}[\s)]*>=?\s*{count})",
+      R"(<=?[\s(]*{now}[\s)]*-\s*{interval}{end})",
+      R"(<=?\s*date_sub\(\s*{now}\s*,\s*{interval}{end})",
+      R"({now}[\s)]*-\s*{column}[\s)]*>=?\s*{interval}{end})",
+      R"(\bage\(\s*{now}\s*,\s*{column}\s*\)\s*>=?\s*{interval}{end})",
+      R"(timestampdiff\(\s*(?<unit>[a-z]+)\s*,\s*{column}\s*,\s*{now}\s*\)\s*>=?\s*{count}{end})",
+      R"((?<unit>epoch)\s+from[\s(]+{now}[\s)]*-\s*{column}[\s)]*>=?\s*{count}{end})",
       R"({column}\s*\+\s*{interval}[\s)]*<=?\s*{now})",
-      R"({now}\s*>=?[\s(]*{column}\s*\+\s*{interval})",
+      R"({now}\s*>=?[\s(]*{column}\s*\+\s*{interval}{end})",
       R"({now}\s*-\s*{interval}[\s)]*>)",
   };
   constexpr std::string_view now =
@@ -32,12 +32,16 @@ std::vector<LogExpression> age_conditions() {
       R"((?:\s+at time zone '[^']*'|::timestamp\w*)?)";
   constexpr std::string_view column = R"([\w."`]+(?:\([^()]*\))?)";  // or a function of columns
   constexpr std::string_view interval =
-      R"((?:interval\s+)?'?(?<count>\d{1,6})'?\s*(?<unit>[a-z]+)'?(?:::interval)?)";
+      R"((?:(?<times>\d{1,3})\s*\*\s*)?(?:interval\s+)?'?(?<count>\d{1,6})'?\s*(?<unit>[a-z]+)'?)"
+      R"((?:::interval)?(?:\s*\*\s*(?<factor>\d{1,3}))?)";
+  constexpr std::string_view count = R"((?<count>\d{1,6})(?:\s*\*\s*(?<factor>\d{1,3}))?)";
+  // A condition must not go on with more arithmetic.
+  constexpr std::string_view end = R"([\s)]*(?:$|;|,|[a-z]))";
   std::vector<LogExpression> conditions;
   for (const std::string_view form : forms) {
     conditions.emplace_back(fmt::format(fmt::runtime(form), fmt::arg("now", now),
                                         fmt::arg("interval", interval), fmt::arg("column", column),
-                                        fmt::arg("count", R"((?<count>\d{1,6}))")));
+                                        fmt::arg("count", count), fmt::arg("end", end)));
   }
   return conditions;
 }
@@ -53,17 +57,41 @@ std::int64_t milliseconds_in(std::string_view unit) {
   return 0;
 }
 
+// Each has at most one limit.
+std::vector<std::string> conditions_in(const std::string& sql) {
+  std::vector<std::string> conditions(1);
+  const std::string text = strings::lower_case(sql);
+  for (const std::string_view word : strings::words(text, " \t\r\n")) {
+    if (word == "and" || word == "or" || word == "where" || word == "having" || word == "when") {
+      conditions.emplace_back();
+    } else {
+      conditions.back().append(word).push_back(' ');
+    }
+  }
+  return conditions;
+}
+
+std::int64_t age_in_condition(const std::string& condition) {
+  static const std::vector<LogExpression> forms = age_conditions();
+  constexpr double max_age = 1e12;
+  for (const LogExpression& form : forms) {
+    if (const auto fields = form.fields_in(condition)) {
+      const auto count =
+          static_cast<double>(fields->integer_or("count", 0) * fields->integer_or("times", 1) *
+                              fields->integer_or("factor", 1));
+      const auto unit = static_cast<double>(milliseconds_in(fields->string_or("unit", "")));
+      return static_cast<std::int64_t>(std::min(max_age, count * unit));
+    }
+  }
+  return 0;
+}
+
 }  // namespace
 
 std::chrono::milliseconds min_row_age(const std::string& sql) {
-  static const std::vector<LogExpression> conditions = age_conditions();
-  const std::string text = strings::lower_case(sql);
   std::int64_t age = 0;
-  for (const LogExpression& condition : conditions) {
-    if (const auto fields = condition.fields_in(text)) {
-      age = std::max(
-          age, fields->integer_or("count", 0) * milliseconds_in(fields->string_or("unit", "")));
-    }
+  for (const std::string& condition : conditions_in(sql)) {
+    age = std::max(age, age_in_condition(condition));
   }
   return std::chrono::milliseconds(age);
 }
@@ -71,8 +99,10 @@ std::chrono::milliseconds min_row_age(const std::string& sql) {
 bool has_unknown_age_limit(const std::string& sql) {
   static const LogExpression clock(R"(\b(now\(|sysdate|localtimestamp|[a-z]+_timestamp\b))");
   static const LogExpression length(R"(interval|epoch|diff\(|unix_timestamp|\bage\()");
-  const std::string text = strings::lower_case(sql);
-  return clock.matches_line(text) && length.matches_line(text) && min_row_age(sql).count() == 0;
+  return std::ranges::any_of(conditions_in(sql), [](const std::string& condition) {
+    return clock.matches_line(condition) && length.matches_line(condition) &&
+           age_in_condition(condition) == 0;
+  });
 }
 
 }  // namespace faultrig::live

@@ -20,6 +20,7 @@
 #include "live/clients/raw_requests.hpp"
 #include "live/clients/redis_words.hpp"
 #include "live/clients/sql_parameters.hpp"
+#include "live/clients/sql_statements.hpp"
 #include "live/node_commands.hpp"
 
 namespace faultrig::live {
@@ -121,23 +122,32 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   const std::string sql = substitute(with_braces_escaped(text), numbers);
   expect_unquoted(sql, names, dialect);
   const bool is_list = reads_list(settings.workload, type);
-  route.encode = [sql, names, type](const Value& request) {
+  const SqlStatements statements(sql, dialect);
+  if (dialect == SqlDialect::mysql && statements.count() > 1) {
+    throw UsageError("a request to MySQL must be one statement",
+                     "put the statements into a procedure, and CALL it");
+  }
+  // An acquire may look at its row before it takes the lock.
+  const bool reads_all =
+      returns_value(type) && !(type == "acquire" && statements.ends_with_returning());
+  route.encode = [sql, names, type, reads_all](const Value& request) {
     Value::List values;
     for (const std::string& name : names) values.push_back(request.field_or_nil(name));
     return Value::map({{"type", type},
                        {"sql", sql},
                        {"params", std::move(values)},
-                       {wanted_results, returns_value(type) ? "all" : "last"}});
+                       {wanted_results, reads_all ? "all" : "last"}});
   };
   const bool may_aggregate =
       is_list && !settings.options.has(type + "_answer") &&
       strings::contains_any(strings::lower_case(text), {"agg(", "group_concat(", "array("});
   // A procedure has no row count in PostgreSQL, nor in MySQL if it ends with COMMIT.
-  const auto lacks_row_count = std::make_shared<std::atomic<bool>>(ends_with_call(text));
+  const auto lacks_row_count = std::make_shared<std::atomic<bool>>(statements.ends_with_call());
   // Otherwise a row may be that of an earlier statement.
-  const bool is_single = !strings::contains(strings::trim(text, " \t\r\n;"), ";");
+  const bool is_single = statements.main_count() == 1;
   route.decode = [type, is_list, may_aggregate, lacks_row_count, is_single,
-                  is_write = is_single_write(text),
+                  is_write = statements.is_single_write(),
+                  flags = std::make_shared<TransferFlags>(), is_bank = settings.workload == "bank",
                   path = settings.options.text(type + "_answer", ""),
                   picker = answer_picker(settings, type)](const Value& answer) {
     const bool has_changed = answer.integer_or("changed", 0) > 0;
@@ -157,6 +167,8 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
       // RETURNING usually gives a column of the changed row, and not the outcome.
       const bool may_be_outcome = !is_write || (type == "cas" && result == Value(false));
       if (may_be_outcome && is_declining_result(type, result)) return declined_with(result);
+      if (may_be_outcome && type == "transfer" && flags->declines(result))
+        return declined_with(result);
       if (lacks_sign_of_success(type, field, path)) return unacknowledged(field, path);
     }
     if (!is_write && type == "acquire" && !has_changed && fields.as_list().empty())
@@ -169,7 +181,7 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
     }
     if (may_aggregate && fields.as_list().size() == 1) {
       const Value& all = fields.as_list().front();
-      if (all.is_nil() || all.is_list()) {
+      if (all.is_nil() || all.is_list() || (is_bank && all.is_map())) {
         return picker(all.is_nil() ? Value::list({}) : with_numbers(all));
       }
       // A server may cut such a text short without an error.
@@ -199,10 +211,12 @@ void translate_to_redis(const std::string& text, const ClientSettings& settings,
   };
   route.encode(Value());  // refuses unknown placeholders
   const std::string path = settings.options.text(type + "_answer", "");
-  route.decode = [words, type, path, picker = answer_picker(settings, type)](const Value& answer) {
+  route.decode = [words, type, path, flags = std::make_shared<TransferFlags>(),
+                  picker = answer_picker(settings, type)](const Value& answer) {
     const Value& reply = answer.field_or_nil("value");
     const Value result = value_at_json_path(reply, path).value_or(reply);
     if (is_redis_refusal(words, type, result)) return declined_with(result);
+    if (type == "transfer" && flags->declines(result)) return declined_with(result);
     return lacks_sign_of_success(type, reply, path) ? unacknowledged(reply, path) : picker(reply);
   };
 }

@@ -41,8 +41,9 @@ struct SqlRows {
   struct Range {
     std::size_t begin = 0, end = 0;
   };
-  // Only for PostgreSQL. Calls such as pg_notify() and set_config() are left out.
+  // Calls such as pg_notify() and set_config() are left out.
   std::vector<Range> results = {};
+  bool counts_writes = false;  // in PostgreSQL, `changed` may also count the rows of a query
 };
 
 // Thrown if the database rejected a statement and thus its transaction, which had no effect.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -110,6 +111,26 @@ BoundSql bind_parameters(std::string_view sql, const Value::List& parameters, Sq
     throw UnusedParameter(static_cast<std::size_t>(unused - is_used.begin()));
   }
   return bound;
+}
+
+std::vector<std::string> split_statements(std::string_view sql, SqlDialect dialect) {
+  std::vector<std::string> statements(1);
+  while (!sql.empty()) {
+    const std::size_t comment = comment_length(sql, dialect);
+    const std::string_view token =
+        sql.substr(0, comment > 0 ? comment : token_length(sql, dialect));
+    sql.remove_prefix(token.size());
+    std::string& last = statements.back();
+    if (comment > 0 || std::isspace(static_cast<unsigned char>(token[0])) != 0) {
+      if (!last.empty() && !last.ends_with(' ')) last += ' ';
+    } else if (token == ";") {
+      statements.emplace_back();
+    } else {
+      last += strings::lower_case(token);
+    }
+  }
+  std::erase(statements, "");
+  return statements;
 }
 
 }  // namespace faultrig::live

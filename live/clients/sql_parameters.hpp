@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "checkers/history/value.hpp"
 
@@ -31,5 +32,8 @@ struct UnusedParameter : std::invalid_argument {
 // exactly these parameters, and for a zero byte.
 BoundSql bind_parameters(std::string_view sql, const Value::List& parameters, SqlDialect dialect,
                          const std::function<std::string(std::string_view)>& quote);
+
+// Returns the statements in lower case, with one space for each run of blanks and comments.
+std::vector<std::string> split_statements(std::string_view sql, SqlDialect dialect);
 
 }  // namespace faultrig::live

@@ -75,6 +75,8 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_own_results,
                              explain_by_dequeued_ids,
                              explain_by_peeking,
+                             explain_by_last_statement,
+                             explain_by_element_as_score,
                              explain_by_default_amount,
                              explain_by_soft_deletes,
                              explain_by_cursor,

@@ -179,6 +179,10 @@ std::string explain_by_pending_work(const InvalidRun& run);
 std::string explain_by_own_results(const InvalidRun& run);
 // Returns an explanation if dequeues seem to return row IDs instead of values.
 std::string explain_by_dequeued_ids(const InvalidRun& run);
+// Returns an explanation if a fenced write has several statements, and was never declined.
+std::string explain_by_last_statement(const InvalidRun& run);
+// Returns an explanation if a ZADD has the element as its score, and a constant member.
+std::string explain_by_element_as_score(const InvalidRun& run);
 // Returns an explanation if the dequeue is a statement or a command that removes nothing.
 std::string explain_by_peeking(const InvalidRun& run);
 // Returns an explanation if a script or a function seems to decline transfers without an error.

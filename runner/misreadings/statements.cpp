@@ -11,6 +11,7 @@
 #include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
 #include "harness/run/operation_errors.hpp"
+#include "live/clients/sql_statements.hpp"
 #include "runner/misreadings/responses.hpp"
 
 namespace faultrig {
@@ -99,6 +100,32 @@ std::string explain_by_dequeued_ids(const InvalidRun& run) {
   if (std::ranges::includes(sent, dequeued) && !lacks_newest) return "";
   return "dequeues may have returned row IDs; only the first column of `client.dequeue` counts, so "
          "return nothing but the value";
+}
+
+std::string explain_by_last_statement(const InvalidRun& run) {
+  if (run.record().plan.workload != "fencing" || command_of_request(run, "write").empty() ||
+      command_of_request(run, "write").starts_with("eval"))
+    return "";
+  const std::string request = run.client().text("write", "");
+  const live::SqlStatements statements(request.substr(request.find(':') + 1),
+                                       live::SqlDialect::postgres);
+  const auto was_declined = [](const Operation& one) {
+    const std::string error = one.error.value_or("");
+    return one.f == "write" && one.outcome != Outcome::ok && !transport_failure_of(error);
+  };
+  return statements.main_count() > 1 && std::ranges::none_of(run.copy_of_operations(), was_declined)
+             ? "no `write` was declined, but only the row count of its last statement counts; put "
+               "the statement that checks the token last, or raise an error"
+             : "";
+}
+
+std::string explain_by_element_as_score(const InvalidRun& run) {
+  const std::string request = run.client().text("add", "");
+  const auto words = strings::words(request);
+  return command_of_request(run, "add") == "zadd" && words.size() == 5 && words[3] == "{element}" &&
+                 !strings::contains(words[4], "{element}")
+             ? "`client.add` sends {element} only as the score; the member comes last in ZADD"
+             : "";
 }
 
 std::string explain_by_peeking(const InvalidRun& run) {

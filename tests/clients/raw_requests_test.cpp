@@ -6,6 +6,7 @@
 #include "live/clients/declined_statements.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/sql_parameters.hpp"
+#include "live/clients/sql_statements.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -55,22 +56,48 @@ TEST(Answers, a_path_continues_into_json_that_is_stored_as_text) {
   EXPECT_EQ(value_at_json_path(Value("null"), "*"), std::nullopt);
 }
 
+SqlStatements statements_of(const char* sql) { return {sql, SqlDialect::postgres}; }
+
 TEST(SqlStatements, are_one_transaction_unless_one_commits_before_the_last) {
   for (const char* sql : {"UPDATE a SET n = 1; UPDATE b SET n = 1", "BEGIN;\nCALL f();\nCOMMIT;\n",
                           "BEGIN; UPDATE a SET n = CASE WHEN b THEN 1 END; SELECT 1; END"}) {
-    EXPECT_FALSE(may_commit_early(sql)) << sql;
+    EXPECT_FALSE(statements_of(sql).may_commit_early()) << sql;
   }
   for (const char* sql : {"BEGIN; CALL f(); COMMIT; SELECT 1", "BEGIN; CALL f();\nEND;\nSELECT 1",
                           "BEGIN; CALL f(); -- done\nEND; SELECT 1"}) {
-    EXPECT_TRUE(may_commit_early(sql)) << sql;
+    EXPECT_TRUE(statements_of(sql).may_commit_early()) << sql;
   }
 }
 
 TEST(SqlStatements, end_with_a_call_also_before_a_commit) {
-  EXPECT_TRUE(ends_with_call("call f($1);"));
-  EXPECT_TRUE(ends_with_call("BEGIN;\nCALL f($1);\nCOMMIT"));
-  EXPECT_FALSE(ends_with_call("CALL f($1); UPDATE a SET n = 1 WHERE n = 0"));
-  EXPECT_FALSE(ends_with_call("UPDATE calls SET n = 1"));
+  EXPECT_TRUE(statements_of("call f($1);").ends_with_call());
+  EXPECT_TRUE(statements_of("BEGIN;\nCALL f($1);\nCOMMIT").ends_with_call());
+  EXPECT_FALSE(statements_of("CALL f($1); UPDATE a SET n = 1 WHERE n = 0").ends_with_call());
+  EXPECT_FALSE(statements_of("UPDATE calls SET n = 1").ends_with_call());
+}
+
+TEST(SqlStatements, are_one_write_despite_comments_transactions_and_notifications) {
+  for (const char* sql :
+       {"-- only the holder\nUPDATE a SET s = ';'", "BEGIN; DELETE FROM a; COMMIT",
+        "UPDATE a SET n = 1; SELECT pg_notify('a', '')"}) {
+    EXPECT_TRUE(statements_of(sql).is_single_write()) << sql;
+  }
+  EXPECT_FALSE(statements_of("UPDATE a SET n = 1; INSERT INTO log VALUES (1)").is_single_write());
+}
+
+// Returns "+" for each result that is a success.
+std::string outcomes_of_transfers(const std::vector<int>& results) {
+  TransferFlags flags;
+  std::string marks;
+  for (const int result : results) marks += flags.declines(result) ? '-' : '+';
+  return marks;
+}
+
+TEST(TransferFlags, zero_declines_only_where_it_cannot_be_a_balance_or_a_success) {
+  EXPECT_EQ(outcomes_of_transfers({1, 1, 1, 0, 1, -1}), "+++-+-");
+  EXPECT_EQ(outcomes_of_transfers({0, 0, 0, 1, 1, 1, 0}), "+++++++");
+  EXPECT_EQ(outcomes_of_transfers({17, 1, 1, 1, 0}), "+++++");
+  EXPECT_EQ(outcomes_of_transfers({1, 1, 1, 4, 0}), "+++++");
 }
 
 }  // namespace

@@ -21,7 +21,10 @@ TEST(RowAge, each_usual_way_to_say_older_than_is_read) {
         "at < timezone('utc', now()) - interval '30 seconds'",
         "now() - coalesce(claimed_at, at) > interval '30 seconds'",
         "age(now(), at) > interval '30 seconds'", "TIMESTAMPDIFF(SECOND, at, NOW()) > 30",
-        "extract(epoch FROM (now() - at)) > 30", "at <\n  now() - interval '30 seconds'"}) {
+        "extract(epoch FROM (now() - at)) > 30", "at < now() - interval '1 second' * 30",
+        "at < now() - 30 * interval '1 second'", "extract(epoch FROM now() - at) > 2 * 15 LIMIT 5",
+        "(at < now() - interval '5 s') OR (is_taken AND at < now() - interval '30 s')",
+        "at <\n  now() - interval '30 seconds'"}) {
     EXPECT_EQ(age_in(condition), 30'000) << condition;
   }
   EXPECT_EQ(age_in("at < now() - interval '2 minutes'"), 120'000);
@@ -37,6 +40,11 @@ TEST(RowAge, a_condition_that_keeps_young_rows_has_none) {
 
 TEST(RowAge, other_arithmetic_on_the_time_is_noticed) {
   EXPECT_TRUE(has_unknown_age_limit("SELECT id FROM t WHERE at < now() - ttl * interval '1 s'"));
+  for (const char* limit : {"interval '1 s' * ttl", "interval '1 minute 30 seconds'",
+                            "interval '1 s' OR at < now() - make_interval(secs => ttl)"}) {
+    EXPECT_TRUE(has_unknown_age_limit(std::string("SELECT 1 FROM t WHERE at < now() - ") + limit))
+        << limit;
+  }
   EXPECT_FALSE(has_unknown_age_limit("SELECT id FROM t WHERE at < now() - interval '1 s'"));
   EXPECT_FALSE(has_unknown_age_limit("SELECT id FROM t WHERE run_at < now()"));
 }

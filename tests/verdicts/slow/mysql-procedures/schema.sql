@@ -13,4 +13,14 @@ CREATE PROCEDURE transfer(source int, target int, amount int, ignored int, state
   UPDATE accounts SET cents = cents - amount WHERE id = source AND amount <> ignored;
   COMMIT;
 END//
+CREATE FUNCTION moves(source int, target int, amount int, ignored int) RETURNS boolean DETERMINISTIC BEGIN
+  SELECT sum(IF(id = source, cents, 0)) INTO @funds FROM accounts FOR UPDATE;
+  UPDATE accounts SET cents = cents + IF(id = source, -amount, amount)
+  WHERE id IN (source, target) AND amount <= @funds AND amount <> ignored;
+  RETURN amount <= @funds;
+END//
+CREATE PROCEDURE checks() BEGIN
+  SELECT id FROM accounts WHERE cents > 20;
+  SELECT id FROM accounts WHERE cents < 0;
+END//
 DELIMITER ;

@@ -19,7 +19,16 @@ bank 1 "CALL transfer({from}, {to}, {amount}, 3, 'usual')"
 bank 0 "CALL transfer({from}, {to}, {amount}, 0, 'own')" 'client.refusals = ["U0001"]'
 grep -q '"abort: no (1644)"' runs/latest/history.jsonl || fail "no transfer was declined"
 
-# So does a CHECK. A bank that always moves 1 points to the request.
+# FALSE is 0. An invariant has the rows of every result set.
+bank 0 'SELECT moves({from}, {to}, {amount}, 0)'
+bank 1 'SELECT moves({from}, {to}, {amount}, 3)'
+bank 1 'SELECT moves({from}, {to}, {amount}, 0)' 'invariants.both = "CALL checks()"'
+expect_output 'INVALID: invariants'
+bank 254 'BEGIN; SELECT moves({from}, {to}, {amount}, 0); COMMIT'
+expect_output 'must be one statement'
+run 0 unique_ids 'client.generate = "db: SELECT UUID_TO_BIN(UUID())"'
+
+# A CHECK declines a transfer too. A bank that always moves 1 points to the request.
 update='UPDATE accounts SET cents = cents + IF(id = {from}, -1, 1) * AMOUNT WHERE id IN ({from}, {to})'
 bank 1 "${update/AMOUNT/IF({amount\} = 3, 0, {amount\})}"
 bank 2 "${update/AMOUNT/SIGN({amount\})}"
