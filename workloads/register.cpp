@@ -69,8 +69,8 @@ WorkloadMaker read_register_workload(const RunPlan& plan) {
   load.reread_after = plan.keep_last;
   // A deterministic run keeps the operations that its seed has always given.
   load.sends_stale_cas = !traits_of(plan.backend).is_deterministic;
-  load.retires_first_key = load.sends_stale_cas && !plan.workload_options.has("keys") &&
-                           !plan.workload_options.has("operations_per_key");
+  load.writes_cold_key = load.sends_stale_cas && !plan.workload_options.has("keys") &&
+                         !plan.workload_options.has("operations_per_key");
   return [load, kept = KeptKeys(plan, load.operations_per_key),
           has_final_reads = read_final_reads(plan.workload_options),
           is_sifted = plan.keep_last.count() > 0,

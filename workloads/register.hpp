@@ -45,9 +45,9 @@ struct RegisterLoadOptions {
   // In a long run, a retired key is read once more after this long, before it may be dropped.
   Duration reread_after{};
   bool sends_stale_cas = false;  // for each key, one cas expects an old value and one a higher
-  // Whether the first key with a value is retired at once. Otherwise new writes could hide that a
-  // store lost everything, until the first key has had all its operations.
-  bool retires_first_key = false;
+  // Whether the first write goes to a key of its own, which is retired at once. Otherwise new
+  // writes could hide that a store lost everything, until some key has had all its operations.
+  bool writes_cold_key = false;
 };
 
 // The keys that the main phase has used so far. Its generator passes them to the final one through

@@ -27,6 +27,7 @@ class RegisterLoad : public Generator {
   RegisterLoad(const RegisterLoadOptions& options, std::shared_ptr<UsedKeys> ledger)
       : options_(options), ledger_(std::move(ledger)), next_key_(options.keys) {
     for (int key = 0; key < options.keys; ++key) live_.push_back(LiveKey{key, 0, 1, std::nullopt});
+    if (options.writes_cold_key) cold_ = LiveKey{next_key_++, 0, 1, std::nullopt};
   }
 
   Offer offer(const GeneratorContext& context) override {
@@ -46,12 +47,22 @@ class RegisterLoad : public Generator {
     operation.key = Value(after_.key);
     fill(operation, after_, *context.random, operation.worker < options_.readers);
     ++after_.issued;
+    offers_cold_write_ = cold_ && !is_cold_key_busy_ && operation.f == "write";
+    if (offers_cold_write_) {
+      operation.key = Value(cold_->key);
+      operation.value = Value(options_.distinct ? cold_->next_value : 1);
+    }
     return operation;
   }
   void take() override {
     if (offers_reread_) {
       rereading_[rereader_] = idle_.front().key;
       idle_.pop_front();
+      return;
+    }
+    if (offers_cold_write_) {
+      is_cold_key_busy_ = true;
+      ++cold_->next_value;
       return;
     }
     live_[place_] = after_;
@@ -65,18 +76,13 @@ class RegisterLoad : public Generator {
     const Event& event = happened.event;
     if (event.type == EventType::invoke) remember_keys();
     if (event.type != EventType::invoke) end_reread(happened);
+    if (event.type != EventType::invoke) end_cold_write(event);
     if (event.type != EventType::ok || !event.key || !event.key->is_integer()) return;
     const Value& seen = event.f == "cas" && event.value.is_list() && !event.value.as_list().empty()
                             ? event.value.as_list().back()
                             : event.value;
     if (!seen.is_integer()) return;
     const auto live = std::ranges::find(live_, event.key->as_integer(), &LiveKey::key);
-    if (live != live_.end() && event.f == "write" &&
-        std::exchange(options_.retires_first_key, false)) {
-      *live = LiveKey{next_key_++, 0, 1, std::nullopt};
-      if (options_.reread_after > Duration{}) reread_later(event.key->as_integer(), event.time);
-      return;
-    }
     if (live == live_.end() || live->seen == seen.as_integer()) return;
     live->replaced = std::exchange(live->seen, seen.as_integer());
   }
@@ -102,6 +108,17 @@ class RegisterLoad : public Generator {
       return reread_later(reread.mapped(), happened.event.time);
     }
     ledger_->unread.erase(reread.mapped());
+  }
+
+  // The write may have been turned into a first read of the key.
+  void end_cold_write(const Event& event) {
+    constexpr int max_attempts = 10;
+    if (!cold_ || event.key != Value(cold_->key)) return;
+    is_cold_key_busy_ = false;
+    const bool is_written = event.type == EventType::ok && event.f == "write";
+    if (!is_written && ++cold_->issued < max_attempts) return;
+    if (options_.reread_after > Duration{}) reread_later(cold_->key, event.time);
+    cold_.reset();
   }
 
   void fill(OfferedOperation& operation, LiveKey& at, Random& random, bool only_reads) const {
@@ -146,6 +163,8 @@ class RegisterLoad : public Generator {
   std::shared_ptr<UsedKeys> ledger_;
   std::vector<LiveKey> live_;
   std::int64_t next_key_;
+  std::optional<LiveKey> cold_;  // until it has been written
+  bool is_cold_key_busy_ = false, offers_cold_write_ = false;
   // The operation on offer: the place of its key, and what that is once it is taken.
   std::size_t place_ = 0;
   LiveKey after_;

@@ -44,21 +44,21 @@ TEST(RegisterWorkload, AStaleStoreIsCaught) {
   EXPECT_EQ(verdict.validity, Validity::invalid);
 }
 
-TEST(RegisterWorkload, TheFirstKeyWithAValueIsLeftAloneUntilTheFinalReads) {
+TEST(RegisterWorkload, TheKeyOfTheFirstWriteIsLeftAloneUntilTheFinalReads) {
   RunPlan plan = plan_for();
   plan.backend = "local";
   plan.workload_options = {};
   Workload workload = make_workload(plan);
   const Ran ran = run(plan, workload);
   const auto first = std::ranges::find_if(ran.events, [](const Event& event) {
-    return event.type == EventType::ok && event.f == "write";
+    return event.type == EventType::invoke && event.f == "write";
   });
   ASSERT_NE(first, ran.events.end());
   const auto uses_key = [&](const Event& event) {
     return event.type == EventType::invoke && event.key == first->key;
   };
   const auto end_of_load = ran.events.begin() + static_cast<std::ptrdiff_t>(ran.main_events);
-  EXPECT_TRUE(std::none_of(first, end_of_load, uses_key));
+  EXPECT_TRUE(std::none_of(first + 1, end_of_load, uses_key));
   EXPECT_TRUE(std::any_of(end_of_load, ran.events.end(), uses_key));
 }
 

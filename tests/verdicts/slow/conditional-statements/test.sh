@@ -57,7 +57,8 @@ done
 sed -i '1a consistency = ["strict-serializable"]' sql.toml
 bank=(sql -w bank --set 'client.read=db: SELECT balance FROM accounts ORDER BY id')
 run 0 "${bank[@]}" --set 'client.transfer=db: SELECT pay({from}, {to}, {amount})'
-run 2 "${bank[@]}" --set 'client.transfer=db: SELECT pay({from}, {to}, {amount})::int'
+run 0 "${bank[@]}" --set 'client.transfer=db: SELECT pay({from}, {to}, {amount})::int'
+run 2 "${bank[@]}" --set 'client.transfer=db: SELECT (NOT pay({from}, {to}, {amount}))::int'
 expect_output 'although accounts ran low'
 
 printf '[invariants]\nonce = "SELECT count(*) = 1 AS ok FROM jobs GROUP BY n"\n' >>sql.toml
