@@ -59,7 +59,7 @@ std::string blind_spot_of_bank(JudgedRun& run) {
                "transfer, and one at the end"
              : "lost transfers were not checked: none was clearly declined, so the bank may "
                "acknowledge those that lack funds; have it decline them with status 409 "
-               "or the error `insufficient funds`, or start it with more money";
+               "or, in SQL, with RAISE or SIGNAL, or start it with more money";
 }
 
 std::string blind_spot_of_counter(const JudgedRun& run) {

@@ -105,7 +105,11 @@ class RawSqlConversation final : public ProtocolSession {
       answer = error_response_body(ErrorCode::malformed_request, error.what());
     } catch (const SqlRefusal& error) {
       const SqlStatements statements(bound.text, dialect);
-      if (statements.may_commit_early()) throw ConnectionLost(error.what());
+      // A procedure that has no transaction around it may have committed before a conflict or a
+      // timeout. Its own errors are meant as refusals.
+      const bool may_be_half_done = statements.count() == 1 && statements.ends_with_call() &&
+                                    (error.is_conflict || error.state.starts_with('5'));
+      if (statements.may_commit_early() || may_be_half_done) throw ConnectionLost(error.what());
       // The error may leave a transaction open, which a MySQL procedure would commit next time.
       if (bound.has_several_statements || (is_mysql && statements.ends_with_call())) hang_up();
       answer = error_response_body(!may_have_been_sent() ? ErrorCode::temporarily_unavailable

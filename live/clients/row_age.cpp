@@ -32,8 +32,8 @@ std::vector<LogExpression> age_conditions() {
       R"((?:\s+at time zone '[^']*'|::timestamp\w*)?)";
   constexpr std::string_view column = R"([\w."`]+(?:\([^()]*\))?)";  // or a function of columns
   constexpr std::string_view interval =
-      R"((?:(?<times>\d{1,3})\s*\*\s*)?(?:interval\s+)?'?(?<count>\d{1,6})'?\s*(?<unit>[a-z]+)'?)"
-      R"((?:::interval)?(?:\s*\*\s*(?<factor>\d{1,3}))?)";
+      R"((?:(?<times>\d{1,3})\s*\*\s*)?(?:interval\s+'?|')(?<count>\d{1,6})'?\s*(?<unit>[a-z]+)\b)"
+      R"('?(?:::interval)?(?:\s*\*\s*(?<factor>\d{1,3}))?)";
   constexpr std::string_view count = R"((?<count>\d{1,6})(?:\s*\*\s*(?<factor>\d{1,3}))?)";
   // A condition must not go on with more arithmetic.
   constexpr std::string_view end = R"([\s)]*(?:$|;|,|[a-z]))";
@@ -97,11 +97,10 @@ std::chrono::milliseconds min_row_age(const std::string& sql) {
 }
 
 bool has_unknown_age_limit(const std::string& sql) {
-  static const LogExpression clock(R"(\b(now\(|sysdate|localtimestamp|[a-z]+_timestamp\b))");
-  static const LogExpression length(R"(interval|epoch|diff\(|unix_timestamp|\bage\()");
+  static const LogExpression clock(
+      R"(\b(now\(|sysdate|localtimestamp|(current|clock|utc|unix)_timestamp\b))");
   return std::ranges::any_of(conditions_in(sql), [](const std::string& condition) {
-    return clock.matches_line(condition) && length.matches_line(condition) &&
-           age_in_condition(condition) == 0;
+    return clock.matches_line(condition) && age_in_condition(condition) == 0;
   });
 }
 

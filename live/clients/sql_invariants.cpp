@@ -54,9 +54,10 @@ bool names_missing_table(const std::string& error) {
 }
 
 // The SQLSTATE classes of errors that the rows cause, such as a subquery that returns two of them,
-// or a division by zero.
+// or a division by zero. A function may also raise an error of its own about them.
 bool is_data_error(std::string_view sqlstate) {
-  return sqlstate.starts_with("21") || sqlstate.starts_with("22");
+  constexpr std::string_view classes[] = {"21", "22", "45", "P0"};
+  return strings::is_among(sqlstate.substr(0, 2), classes);
 }
 
 // In these workloads, `within_ms` is a time without a change, and it has a default.
@@ -84,12 +85,25 @@ Duration max_idle_time(const RunPlan& plan) {
   return has_faults(plan) ? max_interrupted_job_wait : default_idle_time;
 }
 
+// Leaves out what stands in parentheses, such as subqueries.
+std::string outer_query(const std::string& sql) {
+  std::string text;
+  int depth = 0;
+  for (const char c : strings::lower_case(sql)) {
+    if (c == ')') --depth;
+    if (depth <= 0) text += c;
+    if (c == '(') ++depth;
+  }
+  return text;
+}
+
 // Such as SELECT count(*) FROM orders, which returns a row whatever the table holds.
 bool is_aggregate(const std::string& sql) {
   static const LogExpression aggregate(R"(^\s*select\s+(count|sum|min|max|avg)\s*\()");
   static const LogExpression filter(R"(\b(group|having|over|except|intersect|offset)\b)");
-  const std::string text = strings::lower_case(sql);
-  return aggregate.matches_line(text) && !filter.matches_line(text);
+  static const LogExpression exists(R"(^\s*select\s+(not\s+)?exists\s*\(\)(\s+as\s+\w+)?[\s;]*$)");
+  const std::string text = outer_query(sql);
+  return (aggregate.matches_line(text) && !filter.matches_line(text)) || exists.matches_line(text);
 }
 
 // The single 0, null or boolean of a query that computes its verdict itself.
@@ -114,6 +128,12 @@ bool grades_every_row(const std::string& sql, const Value& row) {
 bool changes_rows(const std::string& sql) {
   static const LogExpression change(R"(\bas\s*\(\s*(insert|update|delete|merge)\s)");
   return change.matches_line(strings::lower_case(sql));
+}
+
+// Its rows cannot be told apart.
+bool selects_constant(const std::string& sql) {
+  static const LogExpression constant(R"(^\s*select\s+(1|true)\b)");
+  return constant.matches_line(strings::lower_case(sql));
 }
 
 bool has_alternatives(const std::string& sql) {
@@ -203,7 +223,7 @@ class SqlInvariantWatch final : public RunObserver {
       }
       if (query.has_held_at_end && has_unknown_age_limit(query.invariant.sql)) {
         record.warnings.push_back(fmt::format(
-            "invariant `{}` does arithmetic on the current time; if it ignores young rows, the run "
+            "invariant `{}` depends on the current time; if it ignores young rows, the run "
             "may have ended before any was old enough",
             query.invariant.name));
       }
@@ -249,6 +269,7 @@ class SqlInvariantWatch final : public RunObserver {
     DrainProgress drain = {};     // of an eventual one, after healing
     std::optional<Time> last_progress = {};
     bool hides_progress = false;  // no deadline is stated, and no result has shown a backlog's size
+    std::multiset<Value> initial_rows = {};
     std::optional<std::string> sums_query = {};  // see column_sums_query
     std::optional<Value> sums = {};
     Time sums_due{};
@@ -298,12 +319,14 @@ class SqlInvariantWatch final : public RunObserver {
   template <typename Take>
   static void send(Query& query, const std::string& sql, Take take) {
     query.is_in_flight = true;
-    query.client->call(0, query.node,
-                       Value::map({{"type", "query"}, {"sql", sql}, {must_be_query, true}}),
-                       [&query, take](const RpcResult& result) {
-                         query.is_in_flight = false;
-                         take(result);
-                       });
+    query.client->call(
+        0, query.node,
+        Value::map(
+            {{"type", "query"}, {"sql", sql}, {must_be_query, true}, {wanted_results, "all"}}),
+        [&query, take](const RpcResult& result) {
+          query.is_in_flight = false;
+          take(result);
+        });
   }
 
   bool may_be_catching_up(const Query& query) const {
@@ -364,6 +387,8 @@ class SqlInvariantWatch final : public RunObserver {
     query.has_worked = true;
     query.error.clear();
     if (query.invariant.is_eventual && is_lease_control_) note_spans(query, rows->as_list());
+    const std::multiset<Value> found(rows->as_list().begin(), rows->as_list().end());
+    if (is_initial && !selects_constant(query.invariant.sql)) query.initial_rows = found;
     if (query.invariant.is_eventual && !is_final) return;
     ++results_;
     query.violation.reset();
@@ -377,13 +402,17 @@ class SqlInvariantWatch final : public RunObserver {
                              hides_backlog(query.invariant.sql, rows->as_list());
       query.last_progress = driver_->now();
     }
+    const bool is_old = is_initial || (query.invariant.is_eventual &&
+                                       std::ranges::includes(query.initial_rows, found));
     query.violation = BrokenInvariant{
         query.invariant.name,
-        fmt::format(
-            "the query `{}` {} {}{}", query.invariant.name,
-            query.invariant.is_eventual ? "still returned" : "returned",
-            offending_rows(rows->as_list()),
-            is_initial ? " before the first request, so check the initial data and the query" : ""),
+        fmt::format("the query `{}` {} {}{}", query.invariant.name,
+                    query.invariant.is_eventual ? "still returned" : "returned",
+                    offending_rows(rows->as_list()),
+                    !is_old ? ""
+                    : is_initial
+                        ? " before the first request, so check the initial data and the query"
+                        : " as before the first request, so check the initial data and the query"),
         {},
         driver_->now(),
         query.node};

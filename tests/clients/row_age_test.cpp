@@ -38,7 +38,7 @@ TEST(RowAge, a_condition_that_keeps_young_rows_has_none) {
   }
 }
 
-TEST(RowAge, other_arithmetic_on_the_time_is_noticed) {
+TEST(RowAge, any_other_use_of_the_time_is_noticed) {
   EXPECT_TRUE(has_unknown_age_limit("SELECT id FROM t WHERE at < now() - ttl * interval '1 s'"));
   for (const char* limit : {"interval '1 s' * ttl", "interval '1 minute 30 seconds'",
                             "interval '1 s' OR at < now() - make_interval(secs => ttl)"}) {
@@ -46,7 +46,8 @@ TEST(RowAge, other_arithmetic_on_the_time_is_noticed) {
         << limit;
   }
   EXPECT_FALSE(has_unknown_age_limit("SELECT id FROM t WHERE at < now() - interval '1 s'"));
-  EXPECT_FALSE(has_unknown_age_limit("SELECT id FROM t WHERE run_at < now()"));
+  EXPECT_TRUE(has_unknown_age_limit("SELECT id FROM t WHERE due < now()"));
+  EXPECT_FALSE(has_unknown_age_limit("SELECT id FROM t WHERE paid_timestamp IS NULL"));
 }
 
 }  // namespace

@@ -32,3 +32,15 @@ run 0 bank 'workload = { accounts = 5, within_ms = 1000 }' \
   "$(request read 'SELECT json_object_agg(id, cents) FROM accounts')" \
   "$(request transfer 'LOCK accounts; UPDATE accounts SET cents = cents + CASE id WHEN {from} THEN -{amount} ELSE {amount} END' \
     'WHERE id IN ({from}, {to}) AND (SELECT cents FROM accounts WHERE id = {from}) >= {amount}')"
+
+# A procedure may fail after its commit, and the row of a setting breaks no invariant.
+items() {
+  run "$1" delivery "$(request add 'CALL put({element})')" "$(request read 'SELECT n FROM items')" "invariants.it = $2"
+}
+items 0 "\"SELECT set_config('app.tenant', '1', true); SELECT n FROM items WHERE n < 0\""
+items 2 '"SELECT * FROM audit()"'
+expect_output 'books do not balance'
+items 2 '{ sql = "SELECT n FROM items WHERE NOT is_done", eventually = true }'
+expect_output 'as before the first request'
+items 254 '"SELECT count(*) + 5 FROM (SELECT n FROM items GROUP BY n HAVING count(*) > 1) AS twice"'
+expect_output 'always returns a row'
