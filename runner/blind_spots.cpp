@@ -202,6 +202,7 @@ void explain_unreadable_key(JudgedRun& run) {
     return;
   const auto known = std::ssize(verdict->reasons);
   doubt_errors_of_missing_keys(run);
+  doubt_unreadable_values(run);
   std::ranges::rotate(verdict->reasons, verdict->reasons.begin() + known);
 }
 

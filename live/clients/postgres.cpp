@@ -283,8 +283,11 @@ class PostgresSession final : public SqlSession {
     const std::string_view command = ::PQcmdStatus(const_cast<PGresult*>(&result));
     const std::string_view name = ::PQnfields(&result) > 0 ? ::PQfname(&result, 0) : "";
     const bool is_auxiliary = name.starts_with("pg_") || name == "set_config";
-    // A COMMIT keeps the count of the statement before it, and a notification that of a write.
-    if (command != "COMMIT" && !(told.counts_writes && (is_auxiliary || command == "NOTIFY"))) {
+    // A COMMIT keeps the count of the statement before it, and a notification or a setting that
+    // of a write.
+    const bool has_no_count =
+        is_auxiliary || command == "NOTIFY" || command == "SET" || command == "LOCK TABLE";
+    if (command != "COMMIT" && !(told.counts_writes && has_no_count)) {
       told.changed =
           whole<std::uint64_t>(::PQcmdTuples(const_cast<PGresult*>(&result))).value_or(0);
       told.counts_writes = command.starts_with("INSERT") || command.starts_with("UPDATE") ||

@@ -109,7 +109,10 @@ class RawSqlConversation final : public ProtocolSession {
       // timeout. Its own errors are meant as refusals.
       const bool may_be_half_done = statements.count() == 1 && statements.ends_with_call() &&
                                     (error.is_conflict || error.state.starts_with('5'));
-      if (statements.may_commit_early() || may_be_half_done) throw ConnectionLost(error.what());
+      // MariaDB commits each part of a compound statement.
+      const bool may_have_committed =
+          is_mysql ? statements.count() > 1 : statements.may_commit_early();
+      if (may_have_committed || may_be_half_done) throw ConnectionLost(error.what());
       // The error may leave a transaction open, which a MySQL procedure would commit next time.
       if (bound.has_several_statements || (is_mysql && statements.ends_with_call())) hang_up();
       answer = error_response_body(!may_have_been_sent() ? ErrorCode::temporarily_unavailable

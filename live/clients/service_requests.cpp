@@ -123,7 +123,7 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   expect_unquoted(sql, names, dialect);
   const bool is_list = reads_list(settings.workload, type);
   const SqlStatements statements(sql, dialect);
-  if (dialect == SqlDialect::mysql && statements.count() > 1) {
+  if (dialect == SqlDialect::mysql && statements.count() > 1 && !statements.is_compound()) {
     throw UsageError("a request to MySQL must be one statement",
                      "put the statements into a procedure, and CALL it");
   }
@@ -144,7 +144,7 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   // A procedure has no row count in PostgreSQL, nor in MySQL if it ends with COMMIT.
   const auto lacks_row_count = std::make_shared<std::atomic<bool>>(statements.ends_with_call());
   // Otherwise a row may be that of an earlier statement.
-  const bool is_single = statements.main_count() == 1;
+  const bool is_single = statements.count() == 1;
   route.decode = [type, is_list, may_aggregate, lacks_row_count, is_single,
                   is_write = statements.is_single_write(),
                   flags = std::make_shared<TransferFlags>(), is_bank = settings.workload == "bank",

@@ -24,7 +24,11 @@ bool is_write_statement(const std::string& statement) {
 
 SqlStatements::SqlStatements(std::string_view sql, SqlDialect dialect)
     : all_(split_statements(sql, dialect)) {
-  std::ranges::copy_if(all_, std::back_inserter(main_), is_main_statement);
+  if (dialect == SqlDialect::mysql) {  // the parts of a compound statement all count
+    main_ = all_;
+  } else {
+    std::ranges::copy_if(all_, std::back_inserter(main_), is_main_statement);
+  }
 }
 
 bool SqlStatements::may_commit_early() const {
@@ -32,6 +36,10 @@ bool SqlStatements::may_commit_early() const {
   return !all_.empty() && std::any_of(all_.begin(), all_.end() - 1, [](const std::string& one) {
     return commit.matches_line(one);
   });
+}
+
+bool SqlStatements::is_compound() const {
+  return all_.size() > 1 && all_.back().starts_with("end");
 }
 
 bool SqlStatements::is_single_write() const {

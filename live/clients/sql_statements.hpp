@@ -17,6 +17,8 @@ class SqlStatements {
   // Returns whether one may commit before the last. Otherwise PostgreSQL runs them as one
   // transaction, so after an error none of them has an effect.
   bool may_commit_early() const;
+  // Returns whether they form one statement of MariaDB, such as BEGIN NOT ATOMIC ... END.
+  bool is_compound() const;
 
   // The rest leave out BEGIN, COMMIT, settings, locks and notifications.
   std::size_t main_count() const { return main_.size(); }

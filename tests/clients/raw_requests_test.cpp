@@ -85,6 +85,14 @@ TEST(SqlStatements, are_one_write_despite_comments_transactions_and_notification
   EXPECT_FALSE(statements_of("UPDATE a SET n = 1; INSERT INTO log VALUES (1)").is_single_write());
 }
 
+TEST(SqlStatements, may_be_one_compound_statement_of_mariadb) {
+  const SqlStatements block("BEGIN NOT ATOMIC INSERT INTO a VALUES (1); DELETE FROM b; END",
+                            SqlDialect::mysql);
+  EXPECT_TRUE(block.is_compound());
+  EXPECT_FALSE(block.is_single_write());
+  EXPECT_FALSE(SqlStatements("BEGIN; DELETE FROM b; COMMIT", SqlDialect::mysql).is_compound());
+}
+
 // Returns "+" for each result that is a success.
 std::string outcomes_of_transfers(const std::vector<int>& results) {
   TransferFlags flags;
