@@ -449,6 +449,24 @@ std::string MissingWorkControls::cause_of_refusals(const Trial& trial, const Run
       shown(error_for_users(cached->second)));
 }
 
+MissingWorkControls::MakeRun MissingWorkControls::noting_clock_jumps(const MakeRun& make) {
+  return [this, &make](RunPlan plan, std::string_view purpose) {
+    Trial control = make(std::move(plan), purpose);
+    has_set_clocks_ = has_set_clocks_ || std::ranges::count(control.run.record.faults, "clock-jump",
+                                                            &FaultRecord::kind) > 0;
+    return control;
+  };
+}
+
+std::string MissingWorkControls::untested_lease(const TargetManifest& manifest,
+                                                std::string_view deadline) const {
+  if (has_set_clocks_ || workers_to_restart(manifest).nodes.empty()) return "";
+  return fmt::format(
+      "the work may be waiting for a long lease, and no control run could set the clocks ahead to "
+      "rule that out; set a deadline with {}",
+      deadline);
+}
+
 std::string MissingWorkControls::cause_of_stall(const Trial& trial, const RunPlan& plain,
                                                 const TargetManifest& manifest,
                                                 const MakeRun& make) {
@@ -458,8 +476,9 @@ std::string MissingWorkControls::cause_of_stall(const Trial& trial, const RunPla
   const std::vector<NodeName> nodes = restarted_in_vain(record, arrivals, manifest);
   if (nodes.empty()) return "";
   if (!has_exclusive_lease_)
-    has_exclusive_lease_ = resumes_with_clocks_ahead(nodes, record, arrivals, plain, make);
-  if (!*has_exclusive_lease_) return "";
+    has_exclusive_lease_ =
+        resumes_with_clocks_ahead(nodes, record, arrivals, plain, noting_clock_jumps(make));
+  if (!*has_exclusive_lease_) return untested_lease(manifest, "`workload.within_ms`");
   return "a restarted worker seems to wait for its predecessor's lease, since the work in a "
          "control run resumed once its clocks were 13 hours ahead; shorten the lease, or set "
          "`workload.within_ms`";
@@ -473,14 +492,15 @@ std::string MissingWorkControls::cause_of_remaining_rows(const Trial& trial, con
     const BackgroundWorkers workers = workers_to_restart(manifest);
     Interruptions faults = same_faults(trial, trial.run.record.faults.back().started, plain);
     faults.wait = ordinary_lease;
-    has_leased_rows_ = drains_with_clocks_ahead(faults, workers.nodes, plain, make);
+    has_leased_rows_ =
+        drains_with_clocks_ahead(faults, workers.nodes, plain, noting_clock_jumps(make));
     if (!has_leased_rows_ && !workers.nodes.empty()) {
-      has_leased_rows_ =
-          drains_with_clocks_ahead(kills_while_busy(workers), workers.nodes, plain, make);
+      has_leased_rows_ = drains_with_clocks_ahead(kills_while_busy(workers), workers.nodes, plain,
+                                                  noting_clock_jumps(make));
     }
     has_leased_rows_ = has_leased_rows_.value_or(false);
   }
-  if (!*has_leased_rows_) return "";
+  if (!*has_leased_rows_) return untested_lease(manifest, "--settle");
   return "the rows seem to wait for a long lease, since those that a control run left behind "
          "drained once its clocks were 13 hours ahead; shorten the lease, or set a deadline with "
          "--settle";
@@ -557,13 +577,13 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
     const auto lost = std::ranges::find_if(arrivals.requests,
                                            [](const auto& request) { return !request.arrived; });
     has_long_lease_ = arrives_with_clocks_ahead(same_faults(trial, lost->accepted, plain),
-                                                workers.nodes, plain, make);
+                                                workers.nodes, plain, noting_clock_jumps(make));
     if (!has_long_lease_ && !workers.nodes.empty() && lease_runs_++ < max_lease_runs) {
-      has_long_lease_ =
-          arrives_with_clocks_ahead(kills_while_busy(workers), workers.nodes, plain, make);
+      has_long_lease_ = arrives_with_clocks_ahead(kills_while_busy(workers), workers.nodes, plain,
+                                                  noting_clock_jumps(make));
     }
   }
-  if (!has_long_lease_.value_or(false)) return "";
+  if (!has_long_lease_.value_or(false)) return untested_lease(manifest, "`workload.within_ms`");
   return "the queue seems to have a long lease, since jobs that a control run left behind arrived "
          "once its clocks were 13 hours ahead; shorten the lease, or set `workload.within_ms`";
 }

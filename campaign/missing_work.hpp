@@ -8,7 +8,8 @@
 // - A queue holds an interrupted job for a lease of minutes or hours. The jobs that the faults
 //   leave behind then arrive once all clocks are set ahead. If the run's own faults leave none
 //   behind this time, a second run kills the workers while they are busy. The rows that remain in
-//   an eventual invariant get the same experiment.
+//   an eventual invariant get the same experiment. If no control run can set the clocks, as
+//   on a backend without clock faults, a worker's missing jobs stay unconfirmed.
 //
 // Updates that a system refuses after healing have a harmless cause too: it may be full, or its
 // credentials may have expired. It then stops accepting them without the faults as well.
@@ -65,6 +66,10 @@ class MissingWorkControls {
   // The same for the rows that remain in an eventual invariant.
   std::string cause_of_remaining_rows(const Trial& trial, const RunPlan& plain,
                                       const TargetManifest& manifest, const MakeRun& make);
+  // Returns a `make` that notes whether its runs set the clocks ahead.
+  MakeRun noting_clock_jumps(const MakeRun& make);
+  // For missing work that no lease has explained: returns a cause if none could be looked for.
+  std::string untested_lease(const TargetManifest& manifest, std::string_view deadline) const;
 
   std::mutex mutex_;  // is held during a control run
   // for each length at which a list stopped, whether it is a page size
@@ -74,6 +79,7 @@ class MissingWorkControls {
   std::optional<bool> has_exclusive_lease_;  // likewise, for one that holds up all work
   std::optional<bool> has_leased_rows_;      // likewise, for the rows of eventual invariants
   int lease_runs_ = 0;
+  bool has_set_clocks_ = false;  // in any control run
   // Maps an error, without its digits, to the error with which the control run's updates were
   // finally refused, or to an empty string if they were not.
   std::map<std::string, std::string> limits_;

@@ -93,7 +93,18 @@ bool sends_credentials(const Options& client) {
   });
 }
 
-bool is_clear_mistake(const Event& event) { return kind_of_failure(event) >= FailureKind::refused; }
+// No start or migration makes such a request work.
+bool is_invalid_statement(const Event& event) {
+  const std::string error = event.error.value_or("");
+  return http_status_in(error) == 0 &&
+         strings::contains_any(error, {"lacks RETURNING", "unknown command", "unknown subcommand",
+                                       "wrong number of arguments", "syntax error",
+                                       "error in your SQL syntax", "Error compiling script"});
+}
+
+bool is_clear_mistake(const Event& event) {
+  return kind_of_failure(event) >= FailureKind::refused || is_invalid_statement(event);
+}
 
 }  // namespace
 
@@ -370,7 +381,8 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
   if (!is_always_rejected(kind)) return;
   const bool is_unimplemented = http_status_in(event.error.value_or("")) == 501;
   const bool has_timed_out =
-      event.time - rejections.first >= long_timeout_ ||
+      event.time - rejections.first >=
+          (is_invalid_statement(event) ? short_timeout_ : long_timeout_) ||
       ((is_evident(kind) || is_unimplemented) &&
        event.time - std::max(rejections.first, first_success_.value_or(event.time)) >=
            short_timeout_);

@@ -83,7 +83,7 @@ class RawSqlConversation final : public ProtocolSession {
     }
     const bool is_mysql = settings_.options.text("protocol", "") == "mysql";
     const SqlDialect dialect = is_mysql ? SqlDialect::mysql : SqlDialect::postgres;
-    BoundSql bound;
+    std::string bound;
     Value answer;
     const Transcriber& transcriber = settings_.run->transcriber;
     const Transcriber::Requests sent = transcriber.requests_of(place_.worker);
@@ -95,16 +95,17 @@ class RawSqlConversation final : public ProtocolSession {
                               parameters.is_list() ? parameters.as_list() : Value::List(), dialect,
                               [this](std::string_view text) { return session_->quoted(text); });
       mark_sent();
-      sent->push_back({.sent = transcriber.now(), .request = transcribed(bound.text)});
-      const SqlRows result = co_await session_->run_and_commit(bound.text);
+      sent->push_back({.sent = transcriber.now(), .request = transcribed(bound)});
+      const SqlRows result = co_await session_->run_and_commit(bound);
       answer = answer_with(body, result);
       // An open transaction would show every later check of an invariant the same snapshot.
-      if (bound.has_several_statements && body.field_or_nil(must_be_query) == Value(true))
+      if (body.field_or_nil(must_be_query) == Value(true) &&
+          SqlStatements(bound, dialect).count() > 1)
         hang_up();
     } catch (const std::invalid_argument& error) {
       answer = error_response_body(ErrorCode::malformed_request, error.what());
     } catch (const SqlRefusal& error) {
-      const SqlStatements statements(bound.text, dialect);
+      const SqlStatements statements(bound, dialect);
       // A procedure that has no transaction around it may have committed before a conflict or a
       // timeout. Its own errors are meant as refusals.
       const bool may_be_half_done = statements.count() == 1 && statements.ends_with_call() &&
@@ -114,7 +115,7 @@ class RawSqlConversation final : public ProtocolSession {
           is_mysql ? statements.count() > 1 : statements.may_commit_early();
       if (may_have_committed || may_be_half_done) throw ConnectionLost(error.what());
       // The error may leave a transaction open, which a MySQL procedure would commit next time.
-      if (bound.has_several_statements || (is_mysql && statements.ends_with_call())) hang_up();
+      if (statements.count() > 1 || (is_mysql && statements.ends_with_call())) hang_up();
       answer = error_response_body(!may_have_been_sent() ? ErrorCode::temporarily_unavailable
                                    : error.is_conflict   ? ErrorCode::txn_conflict
                                                          : ErrorCode::abort,

@@ -1,107 +1,182 @@
 #include "live/clients/row_age.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cstdint>
+#include <map>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "checkers/strings.hpp"
-#include "harness/plan/log_expression.hpp"
+#include "live/clients/drain_progress.hpp"
 
 namespace faultrig::live {
 namespace {
 
-std::vector<LogExpression> age_conditions() {
-  // Each means "older than", in the dialect of PostgreSQL or MySQL.
-  constexpr std::string_view forms[] = {
-      R"(<=?[\s(]*{now}[\s)]*-\s*{interval}{end})",
-      R"(<=?\s*date_sub\(\s*{now}\s*,\s*{interval}{end})",
-      R"({now}[\s)]*-\s*{column}[\s)]*>=?\s*{interval}{end})",
-      R"(\bage\(\s*{now}\s*,\s*{column}\s*\)\s*>=?\s*{interval}{end})",
-      R"(timestampdiff\(\s*(?<unit>[a-z]+)\s*,\s*{column}\s*,\s*{now}\s*\)\s*>=?\s*{count}{end})",
-      R"((?<unit>epoch)\s+from[\s(]+{now}[\s)]*-\s*{column}[\s)]*>=?\s*{count}{end})",
-      R"({column}\s*\+\s*{interval}[\s)]*<=?\s*{now})",
-      R"({now}\s*>=?[\s(]*{column}\s*\+\s*{interval}{end})",
-      R"({now}\s*-\s*{interval}[\s)]*>)",
+using std::chrono::seconds;
+
+// A forecast has a count for each of these shifts, and then one for the distant future.
+constexpr int near_shifts[] = {0, 5, 10, 20, 30, 45, 60, 90, 120, 180, 300, 450, 600};
+constexpr seconds distant_shift = std::chrono::days(400);
+constexpr seconds forecast_interval{1};
+
+constexpr std::string_view definitions_query =
+    "SELECT table_name, view_definition FROM information_schema.views WHERE table_schema NOT IN "
+    "({0}) UNION ALL SELECT routine_name, routine_definition FROM information_schema.routines "
+    "WHERE routine_schema NOT IN ({0})";
+constexpr std::string_view system_schemas = "'pg_catalog', 'information_schema', 'mysql', 'sys'";
+
+// Returns the number of tokens of the call for the current time at `at`, or 0 if there is none.
+std::size_t clock_call_length(const std::vector<std::string_view>& tokens, std::size_t at) {
+  constexpr std::string_view keywords[] = {"current_timestamp", "localtimestamp", "current_date",
+                                           "utc_timestamp"};
+  constexpr std::string_view functions[] = {
+      "now",     "clock_timestamp", "statement_timestamp", "transaction_timestamp",
+      "sysdate", "curdate",         "unix_timestamp"};
+  const std::string name = strings::lower_case(tokens[at]);
+  const bool is_keyword = strings::is_among(name, keywords);
+  if (!is_keyword && !strings::is_among(name, functions)) return 0;
+  std::size_t end = at + 1;
+  const auto skip = [&](std::string_view characters) {
+    while (end < tokens.size() && tokens[end] == " ") ++end;
+    const bool matches = end < tokens.size() && tokens[end].size() == 1 &&
+                         strings::contains(characters, tokens[end]);
+    if (matches) ++end;
+    return matches;
   };
-  constexpr std::string_view now =
-      R"((?:timezone\('[^']*',\s*)?(?:now|sysdate|localtimestamp|[a-z]+_timestamp)(?:\(\d?\))?)"
-      R"((?:\s+at time zone '[^']*'|::timestamp\w*)?)";
-  constexpr std::string_view column = R"([\w."`]+(?:\([^()]*\))?)";  // or a function of columns
-  constexpr std::string_view interval =
-      R"((?:(?<times>\d{1,3})\s*\*\s*)?(?:interval\s+'?|')(?<count>\d{1,6})'?\s*(?<unit>[a-z]+)\b)"
-      R"('?(?:::interval)?(?:\s*\*\s*(?<factor>\d{1,3}))?)";
-  constexpr std::string_view count = R"((?<count>\d{1,6})(?:\s*\*\s*(?<factor>\d{1,3}))?)";
-  // A condition must not go on with more arithmetic.
-  constexpr std::string_view end = R"([\s)]*(?:$|;|,|[a-z]))";
-  std::vector<LogExpression> conditions;
-  for (const std::string_view form : forms) {
-    conditions.emplace_back(fmt::format(fmt::runtime(form), fmt::arg("now", now),
-                                        fmt::arg("interval", interval), fmt::arg("column", column),
-                                        fmt::arg("count", count), fmt::arg("end", end)));
+  if (skip("(")) {
+    skip("0123456");  // a precision
+    if (skip(")")) return end - at;
   }
-  return conditions;
+  return is_keyword ? 1 : 0;
 }
 
-std::int64_t milliseconds_in(std::string_view unit) {
-  constexpr std::pair<std::string_view, std::int64_t> prefixes[] = {
-      {"mic", 0},        {"mil", 1},        {"ms", 1},        {"mon", 2'592'000'000},
-      {"s", 1'000},      {"m", 60'000},     {"h", 3'600'000}, {"epoch", 1'000},
-      {"d", 86'400'000}, {"w", 604'800'000}};
-  for (const auto& [prefix, length] : prefixes) {
-    if (unit.starts_with(prefix)) return length;
+bool reads_clock(const std::vector<std::string_view>& tokens) {
+  for (std::size_t at = 0; at < tokens.size(); ++at) {
+    if (clock_call_length(tokens, at) > 0) return true;
   }
-  return 0;
+  return false;
 }
 
-// Each has at most one limit.
-std::vector<std::string> conditions_in(const std::string& sql) {
-  std::vector<std::string> conditions(1);
-  const std::string text = strings::lower_case(sql);
-  for (const std::string_view word : strings::words(text, " \t\r\n")) {
-    if (word == "and" || word == "or" || word == "where" || word == "having" || word == "when") {
-      conditions.emplace_back();
-    } else {
-      conditions.back().append(word).push_back(' ');
+// Whether a view or a function that the query uses reads the clock, itself or through another.
+bool hides_clock(const std::string& sql, SqlDialect dialect, const Value::List& definitions) {
+  std::multimap<std::string, std::string> unvisited;
+  for (const Value& row : definitions) {
+    const Value::List& fields = row.as_list();
+    if (fields.size() != 2 || !std::ranges::all_of(fields, &Value::is_string)) continue;
+    unvisited.emplace(strings::lower_case(fields[0].as_string()), fields[1].as_string());
+  }
+  for (std::vector<std::string> texts = {sql}; !texts.empty();) {
+    const std::string text = std::move(texts.back());
+    texts.pop_back();
+    for (const std::string_view token : sql_tokens(text, dialect)) {
+      std::string name = strings::lower_case(token);
+      std::erase_if(name, [](char c) { return c == '"' || c == '`'; });
+      while (auto definition = unvisited.extract(name)) {
+        if (reads_clock(sql_tokens(definition.mapped(), dialect))) return true;
+        texts.push_back(std::move(definition.mapped()));
+      }
     }
   }
-  return conditions;
+  return false;
 }
 
-std::int64_t age_in_condition(const std::string& condition) {
-  static const std::vector<LogExpression> forms = age_conditions();
-  constexpr double max_age = 1e12;
-  for (const LogExpression& form : forms) {
-    if (const auto fields = form.fields_in(condition)) {
-      const auto count =
-          static_cast<double>(fields->integer_or("count", 0) * fields->integer_or("times", 1) *
-                              fields->integer_or("factor", 1));
-      const auto unit = static_cast<double>(milliseconds_in(fields->string_or("unit", "")));
-      return static_cast<std::int64_t>(std::min(max_age, count * unit));
-    }
+std::string make_forecast_query(const std::string& sql, SqlDialect dialect) {
+  if (!reads_clock(sql_tokens(sql, dialect))) return "";
+  std::vector<seconds> shifts(std::begin(near_shifts), std::end(near_shifts));
+  shifts.push_back(distant_shift);
+  std::vector<std::string> counts;
+  counts.reserve(shifts.size());
+  for (const seconds shift : shifts) {
+    counts.push_back(fmt::format("(SELECT count(*) FROM ({}) AS ahead)",
+                                 without_limit(with_time_ahead(sql, dialect, shift))));
   }
-  return 0;
+  return fmt::format("SELECT {}", fmt::join(counts, ", "));
+}
+
+struct Forecast {
+  seconds wait{};  // until the query has as many rows as it will have within the longest wait
+  std::int64_t distant_rows = 0;
+};
+
+std::optional<Forecast> read_forecast(const Value::List& rows) {
+  if (rows.size() != 1) return {};
+  const Value::List& counts = rows.front().as_list();
+  if (counts.size() != std::size(near_shifts) + 1 ||
+      !std::ranges::all_of(counts, &Value::is_integer)) {
+    return {};
+  }
+  const auto most = std::ranges::max_element(counts.begin(), counts.end() - 1, {},
+                                             &Value::as_integer);  // the first such
+  return Forecast{seconds(near_shifts[most - counts.begin()]),
+                  std::max<std::int64_t>(0, counts.back().as_integer() - most->as_integer())};
 }
 
 }  // namespace
 
-std::chrono::milliseconds min_row_age(const std::string& sql) {
-  std::int64_t age = 0;
-  for (const std::string& condition : conditions_in(sql)) {
-    age = std::max(age, age_in_condition(condition));
+std::string with_time_ahead(const std::string& sql, SqlDialect dialect, seconds shift) {
+  const std::vector<std::string_view> tokens = sql_tokens(sql, dialect);
+  std::string text;
+  for (std::size_t at = 0; at < tokens.size();) {
+    const std::size_t length = clock_call_length(tokens, at);
+    if (length == 0) {
+      text += tokens[at] == ";" ? " " : tokens[at];
+      ++at;
+      continue;
+    }
+    const std::string amount = strings::lower_case(tokens[at]) == "unix_timestamp"
+                                   ? std::to_string(shift.count())
+                                   : fmt::format("INTERVAL '{}' SECOND", shift.count());
+    text += '(';
+    for (const std::size_t end = at + length; at < end; ++at) text += tokens[at];
+    text += fmt::format(" + {})", amount);
   }
-  return std::chrono::milliseconds(age);
+  return text;
 }
 
-bool has_unknown_age_limit(const std::string& sql) {
-  static const LogExpression clock(
-      R"(\b(now\(|sysdate|localtimestamp|(current|clock|utc|unix)_timestamp\b))");
-  return std::ranges::any_of(conditions_in(sql), [](const std::string& condition) {
-    return clock.matches_line(condition) && age_in_condition(condition) == 0;
-  });
+AgingRows::AgingRows(std::string sql, SqlDialect dialect)
+    : sql_(std::move(sql)),
+      dialect_(dialect),
+      forecast_query_(make_forecast_query(sql_, dialect)) {}
+
+void AgingRows::take_initial_forecast(const Value::List& rows) {
+  initial_distant_rows_ = read_forecast(rows).value_or(Forecast()).distant_rows;
+}
+
+std::string AgingRows::next_query(Elapsed now) const {
+  if (!has_definitions_) return fmt::format(definitions_query, system_schemas);
+  return !last_forecast_ || now >= *last_forecast_ + forecast_interval ? forecast_query_ : "";
+}
+
+void AgingRows::take(const Value::List* rows, Elapsed now) {
+  if (!std::exchange(has_definitions_, true)) {
+    has_unknown_limit_ = rows != nullptr && hides_clock(sql_, dialect_, *rows);
+    return;
+  }
+  const bool is_first = !std::exchange(last_forecast_, now);
+  const std::optional<Forecast> forecast = rows != nullptr ? read_forecast(*rows) : std::nullopt;
+  if (!forecast) {
+    if (is_first) {  // as for a query of several statements
+      has_unknown_limit_ = true;
+      forecast_query_.clear();
+    }
+    return;
+  }
+  has_upcoming_rows_ = forecast->wait > seconds(0);
+  distant_rows_ = std::max<std::int64_t>(0, forecast->distant_rows - initial_distant_rows_);
+  // A row that is kept fresh, such as a heartbeat, asks for the same wait again and again.
+  if (forecast->wait > longest_need_) {
+    longest_need_ = forecast->wait;
+    wait_until_ = std::min<Elapsed>(now + longest_need_, max_wait);
+  }
+}
+
+bool AgingRows::is_waiting(Elapsed now) const {
+  const bool lacks_result = !has_definitions_ || (!forecast_query_.empty() && !last_forecast_);
+  return (has_upcoming_rows_ && now < wait_until_) ||
+         ((lacks_result || has_unknown_limit_ || distant_rows_ > 0) && now < default_wait);
 }
 
 }  // namespace faultrig::live

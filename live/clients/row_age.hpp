@@ -1,16 +1,59 @@
-// Finds the grace period of an invariant such as `WHERE created < now() - interval '30 s'`. Its
-// query cannot return a row of the run until that much time has passed.
+// Finds out how long to wait for an invariant that depends on the current time, such as
+// `WHERE created < now() - interval '30 s'` or `WHERE due < now()`. Its query cannot return the
+// run's last rows until they are old enough.
+//
+// The database gives the answer: it counts the rows of the same query with the current time moved
+// ahead by various amounts. That cannot reach into a view or a function, so one that reads the
+// clock gets a fixed wait.
 #pragma once
 
 #include <chrono>
+#include <cstdint>
+#include <optional>
 #include <string>
+
+#include "checkers/history/value.hpp"
+#include "live/clients/sql_parameters.hpp"
 
 namespace faultrig::live {
 
-// Returns the age below which the query ignores rows, or zero. This is not a parser: it knows the
-// usual ways to compare a column with the current time and a literal interval.
-std::chrono::milliseconds min_row_age(const std::string& sql);
-// Returns whether the query uses the current time in a way that min_row_age does not know.
-bool has_unknown_age_limit(const std::string& sql);
+// Returns the query with each call such as now() moved ahead, and without comments and semicolons.
+std::string with_time_ahead(const std::string& sql, SqlDialect dialect, std::chrono::seconds shift);
+
+// Does no I/O. Times count from the end of the final reads.
+class AgingRows {
+ public:
+  using Elapsed = std::chrono::nanoseconds;
+  static constexpr std::chrono::seconds default_wait{75}, max_wait{600};
+
+  AgingRows(std::string sql, SqlDialect dialect);
+
+  // The query that counts the future rows, or an empty string if `sql` does not read the clock.
+  const std::string& forecast_query() const { return forecast_query_; }
+  // Takes its result from before the first request, so that existing rows are not waited for.
+  void take_initial_forecast(const Value::List& rows);
+
+  // Returns the next query to send after the final reads, or an empty string if there is none.
+  std::string next_query(Elapsed now) const;
+  // Takes its result, which is null if it failed.
+  void take(const Value::List* rows, Elapsed now);
+  bool is_waiting(Elapsed now) const;
+
+  // Whether the wait was the default, since the time that the query needs is not known.
+  bool has_unknown_limit() const { return has_unknown_limit_; }
+  // The rows of the run that the query would return only after more than `max_wait`.
+  std::int64_t distant_rows() const { return distant_rows_; }
+
+ private:
+  std::string sql_;
+  SqlDialect dialect_;
+  std::string forecast_query_;
+  bool has_definitions_ = false, has_unknown_limit_ = false;
+  std::optional<Elapsed> last_forecast_;
+  std::chrono::seconds longest_need_{};  // the most that any forecast has asked for
+  Elapsed wait_until_{};
+  bool has_upcoming_rows_ = false;
+  std::int64_t initial_distant_rows_ = 0, distant_rows_ = 0;
+};
 
 }  // namespace faultrig::live

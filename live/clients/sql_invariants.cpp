@@ -107,10 +107,22 @@ bool is_aggregate(const std::string& sql) {
 }
 
 // The single 0, null or boolean of a query that computes its verdict itself.
-bool is_verdict_row(const Value& row) {
-  if (row.as_list().size() != 1) return false;
+bool is_verdict_row(const std::string& sql, const Value& row) {
+  static const LogExpression filtered_column(
+      R"(^\s*select\s+[a-z_][\w.]*\s+from\s[\s\S]*\bwhere\b)");
+  if (row.as_list().size() != 1 || filtered_column.matches_line(outer_query(sql))) return false;
   const Value& field = row.as_list().front();
   return field.is_nil() || field == Value(0) || field == Value(false) || field == Value(true);
+}
+
+std::string_view last_column(std::string_view columns) {
+  std::size_t begin = 0;
+  int depth = 0;
+  for (std::size_t at = 0; at < columns.size(); ++at) {
+    depth += static_cast<int>(columns[at] == '(') - static_cast<int>(columns[at] == ')');
+    if (columns[at] == ',' && depth == 0) begin = at + 1;
+  }
+  return columns.substr(begin);
 }
 
 // Such as SELECT count(*) = 1 FROM charges GROUP BY order_id, which returns the correct rows too.
@@ -119,7 +131,7 @@ bool grades_every_row(const std::string& sql, const Value& row) {
   const std::string text = strings::lower_case(sql);
   const std::string columns = text.substr(0, text.find("from"));
   return !row.as_list().empty() && row.as_list().back().kind() == Value::Kind::boolean &&
-         strings::contains_any(columns, {"=", "<", " > ", ")>"}) &&
+         strings::contains_any(last_column(columns), {"=", "<", " > ", ")>"}) &&
          (!filter.matches_line(text) ||
           (strings::contains(columns, "count(") && !strings::contains(text, "having")));
 }
@@ -174,14 +186,11 @@ class SqlInvariantWatch final : public RunObserver {
       }
       const Service& service = *find_service(manifest, invariant.service);
       const ClientMaker make = raw_service_client(service, run, invariant.place);
+      const SqlDialect dialect =
+          protocol_of(service) == "mysql" ? SqlDialect::mysql : SqlDialect::postgres;
       queries_.push_back({invariant, replica_names(service).front(),
-                          make({loop_, network, 0, invariant_timeout})});
-      const Duration age = min_row_age(invariant.sql);
-      Query& query = queries_.back();
-      query.has_grace = age > Duration{} && age <= max_drain_time;
-      query.ignores_all_rows = age > std::max<Duration>(max_drain_time, plan.duration) &&
-                               !has_alternatives(invariant.sql);
-      if (query.has_grace) grace_ = std::max(grace_, age);
+                          make({loop_, network, 0, invariant_timeout}),
+                          AgingRows(invariant.sql, dialect)});
     }
   }
 
@@ -189,7 +198,8 @@ class SqlInvariantWatch final : public RunObserver {
     driver_ = &parts.driver;
     return {.on_progress = true,
             .on_tick = true,
-            .settle_timeout = grace_ + std::max(settle_, max_drain_time) + invariant_timeout};
+            .settle_timeout =
+                AgingRows::max_wait + std::max(settle_, max_drain_time) + invariant_timeout};
   }
   void on_progress(const RunProgress& progress) override {
     const RunPhase before = std::exchange(phase_, progress.phase);
@@ -221,11 +231,18 @@ class SqlInvariantWatch final : public RunObserver {
             query.invariant.name, fmt::join(query.empty_tables, "` and `"),
             has_worker_ ? "; if a worker should write them, read its log" : ""));
       }
-      if (query.has_held_at_end && has_unknown_age_limit(query.invariant.sql)) {
+      if (query.has_held_at_end && query.aging.has_unknown_limit()) {
         record.warnings.push_back(fmt::format(
-            "invariant `{}` depends on the current time; if it ignores young rows, the run "
-            "may have ended before any was old enough",
-            query.invariant.name));
+            "invariant `{}` depends on the current time, and was checked for {} s after the final "
+            "reads; it has not checked rows that it ignores for longer",
+            query.invariant.name, AgingRows::default_wait.count()));
+      }
+      const std::int64_t distant_rows = query.has_held_at_end ? query.aging.distant_rows() : 0;
+      const bool has_other_conditions = has_alternatives(query.invariant.sql);
+      if (distant_rows > 0 && has_other_conditions) {
+        record.warnings.push_back(fmt::format(
+            "invariant `{}` ignores rows for longer than the run lasts, and would return {} later",
+            query.invariant.name, distant_rows));
       }
       const bool is_draining = query.violation && query.invariant.is_eventual &&
                                (!is_overdue(query) || query.hides_progress);
@@ -245,12 +262,12 @@ class SqlInvariantWatch final : public RunObserver {
         rules.not_judged.push_back(fmt::format("{}:{}: invariant `{}{}{}", place.file, place.line,
                                                query.invariant.name, query_failure_on_data,
                                                query.data_error));
-      } else if (query.ignores_all_rows) {
+      } else if (distant_rows > 0 && !has_other_conditions) {
         const SourcePlace& place = query.invariant.place;
         rules.not_judged.push_back(fmt::format(
-            "{}:{}: invariant `{}{}it ignores rows for longer than the run lasts; remove its "
-            "condition on their age, and set `eventually = true`",
-            place.file, place.line, query.invariant.name, final_query_failure));
+            "{}:{}: invariant `{}{}it ignores rows for longer than the run lasts, and would return "
+            "{} later; shorten that time, or remove the condition and set `eventually = true`",
+            place.file, place.line, query.invariant.name, final_query_failure, distant_rows));
       }
     }
   }
@@ -260,6 +277,7 @@ class SqlInvariantWatch final : public RunObserver {
     const SqlInvariant& invariant;
     NodeName node;
     std::unique_ptr<NodeClient> client;
+    AgingRows aging;
     Time due{};
     bool is_in_flight = false, has_worked = false, has_held_at_end = false;
     int rejections = 0;
@@ -274,8 +292,6 @@ class SqlInvariantWatch final : public RunObserver {
     std::optional<Value> sums = {};
     Time sums_due{};
     std::map<Value, std::size_t> spans = {};  // of its current rows, as indexes into `row_spans_`
-    bool has_grace = false;                   // it ignores young rows, so it is given time
-    bool ignores_all_rows = false;            // its grace period is too long to wait for
     std::string error = {};
     std::optional<BrokenInvariant> violation = {};
     // Once it has held at the end, its tables are looked at until one of them has rows.
@@ -372,8 +388,9 @@ class SqlInvariantWatch final : public RunObserver {
     const Value* const rows = rows_of(result);
     if (rows == nullptr) return take_error(query, result);
     const bool is_one_row = !query.has_worked && rows->as_list().size() == 1;
-    if (is_one_row && (is_aggregate(query.invariant.sql) ||
-                       (is_initial && is_verdict_row(rows->as_list().front())))) {
+    if (is_one_row &&
+        (is_aggregate(query.invariant.sql) ||
+         (is_initial && is_verdict_row(query.invariant.sql, rows->as_list().front())))) {
       throw query.invariant.place.error(
           fmt::format("invariant `{}` always returns a row", query.invariant.name),
           "an invariant must return no rows; select the offending rows, or add a HAVING clause");
@@ -483,6 +500,14 @@ class SqlInvariantWatch final : public RunObserver {
     is_before_load_ = true;
     check_now();
     is_before_load_ = false;
+    for (Query& query : queries_) {
+      if (query.is_in_flight || query.aging.forecast_query().empty()) continue;
+      send(query, query.aging.forecast_query(), [&query](const RpcResult& result) {
+        if (const Value* const rows = rows_of(result))
+          query.aging.take_initial_forecast(rows->as_list());
+      });
+    }
+    await_results();
   }
 
   void make_progress() {
@@ -491,15 +516,28 @@ class SqlInvariantWatch final : public RunObserver {
     loop_.poll();
   }
 
+  // Returns whether a query may still get rows that are too young now.
+  bool awaits_aging_rows() {
+    const auto elapsed = [this] { return driver_->now() - *healed_since_; };
+    bool is_waiting = false;
+    for (Query& query : queries_) {
+      if (query.is_decided() || !query.aging.is_waiting(elapsed())) continue;
+      is_waiting = true;
+      const std::string sql = query.aging.next_query(elapsed());
+      if (query.is_in_flight || sql.empty()) continue;
+      send(query, sql, [&query, elapsed](const RpcResult& result) {
+        const Value* const rows = rows_of(result);
+        query.aging.take(rows != nullptr ? &rows->as_list() : nullptr, elapsed());
+      });
+    }
+    return is_waiting;
+  }
+
   // Returns whether there is nothing more to wait for.
   bool check_after_healing() {
     last_check_ = driver_->now();
     if (!healed_since_) healed_since_ = last_check_;
-    const auto may_get_rows = [](const Query& query) {
-      return query.has_grace && !query.violation;
-    };
-    if (!final_since_ && last_check_ < *healed_since_ + grace_ &&
-        std::ranges::any_of(queries_, may_get_rows)) {
+    if (!final_since_ && awaits_aging_rows()) {
       make_progress();
       return false;
     }
@@ -533,12 +571,11 @@ class SqlInvariantWatch final : public RunObserver {
   bool has_worker_;
   bool is_lease_control_;
   std::vector<RowSpan> row_spans_;
-  Duration grace_{};  // the longest time for which a query ignores young rows
   Driver* driver_ = nullptr;
   RunPhase phase_ = RunPhase::starting;
   bool is_before_load_ = false;
   std::optional<Time> healed_since_;   // the end of the final reads
-  std::optional<Time> final_since_;    // the end of the grace period after that
+  std::optional<Time> final_since_;    // the end of the wait for young rows
   std::optional<Time> drained_since_;  // the end of the wait for eventual invariants
   Time last_check_{};                  // after healing
 };

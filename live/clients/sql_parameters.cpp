@@ -81,30 +81,26 @@ std::string sql_literal(const Value& value,
 
 }  // namespace
 
-BoundSql bind_parameters(std::string_view sql, const Value::List& parameters, SqlDialect dialect,
-                         const std::function<std::string(std::string_view)>& quote) {
+std::string bind_parameters(std::string_view sql, const Value::List& parameters, SqlDialect dialect,
+                            const std::function<std::string(std::string_view)>& quote) {
   if (sql.find('\0') != sql.npos) throw std::invalid_argument("the statement has a zero byte");
-  BoundSql bound;
+  std::string bound;
   std::vector<bool> is_used(parameters.size());
-  bool has_ended = false;
   while (!sql.empty()) {
     const std::size_t comment = comment_length(sql, dialect);
     const std::string_view token =
         sql.substr(0, comment > 0 ? comment : token_length(sql, dialect));
     sql.remove_prefix(token.size());
-    const bool is_blank = comment > 0 || std::isspace(static_cast<unsigned char>(token[0])) != 0;
-    if (has_ended && !is_blank && token != ";") bound.has_several_statements = true;
-    has_ended = has_ended || token == ";";
     const auto number = token[0] == '$' ? whole<std::size_t>(token.substr(1)) : std::nullopt;
     if (!number) {
-      bound.text += token;
+      bound += token;
       continue;
     }
     if (*number == 0 || *number > parameters.size()) {
       throw std::invalid_argument(fmt::format("there is no value for {}", token));
     }
     is_used[*number - 1] = true;
-    bound.text += fmt::format(" {} ", sql_literal(parameters[*number - 1], quote));
+    bound += fmt::format(" {} ", sql_literal(parameters[*number - 1], quote));
   }
   const auto unused = std::find(is_used.begin(), is_used.end(), false);
   if (unused != is_used.end()) {
@@ -113,15 +109,24 @@ BoundSql bind_parameters(std::string_view sql, const Value::List& parameters, Sq
   return bound;
 }
 
-std::vector<std::string> split_statements(std::string_view sql, SqlDialect dialect) {
-  std::vector<std::string> statements(1);
+std::vector<std::string_view> sql_tokens(std::string_view sql, SqlDialect dialect) {
+  std::vector<std::string_view> tokens;
   while (!sql.empty()) {
     const std::size_t comment = comment_length(sql, dialect);
     const std::string_view token =
         sql.substr(0, comment > 0 ? comment : token_length(sql, dialect));
     sql.remove_prefix(token.size());
+    const bool is_blank = comment > 0 || std::isspace(static_cast<unsigned char>(token[0])) != 0;
+    tokens.push_back(is_blank ? " " : token);
+  }
+  return tokens;
+}
+
+std::vector<std::string> split_statements(std::string_view sql, SqlDialect dialect) {
+  std::vector<std::string> statements(1);
+  for (const std::string_view token : sql_tokens(sql, dialect)) {
     std::string& last = statements.back();
-    if (comment > 0 || std::isspace(static_cast<unsigned char>(token[0])) != 0) {
+    if (token == " ") {
       if (!last.empty() && !last.ends_with(' ')) last += ' ';
     } else if (token == ";") {
       statements.emplace_back();

@@ -16,11 +16,6 @@ namespace faultrig::live {
 
 enum class SqlDialect { postgres, mysql };
 
-struct BoundSql {
-  std::string text;
-  bool has_several_statements = false;
-};
-
 struct UnusedParameter : std::invalid_argument {
   explicit UnusedParameter(std::size_t from_zero)
       : std::invalid_argument("a parameter is not used; it must not stand in quotes"),
@@ -30,8 +25,12 @@ struct UnusedParameter : std::invalid_argument {
 
 // Lists and maps are bound as JSON text. Throws std::invalid_argument unless the statement uses
 // exactly these parameters, and for a zero byte.
-BoundSql bind_parameters(std::string_view sql, const Value::List& parameters, SqlDialect dialect,
-                         const std::function<std::string(std::string_view)>& quote);
+std::string bind_parameters(std::string_view sql, const Value::List& parameters, SqlDialect dialect,
+                            const std::function<std::string(std::string_view)>& quote);
+
+// Returns the words, strings and other characters of the text, with a space for each blank or
+// comment.
+std::vector<std::string_view> sql_tokens(std::string_view sql, SqlDialect dialect);
 
 // Returns the statements in lower case, with one space for each run of blanks and comments.
 std::vector<std::string> split_statements(std::string_view sql, SqlDialect dialect);

@@ -95,7 +95,12 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
   if (broken.events.empty()) {
     const std::string summary = without_asides(broken.what);
     chapter.headline = capital(shown(summary, max_headline));
-    if (summary != broken.what || summary.size() > max_headline) {
+    const std::string rows_start = summary + " (";
+    if (broken.what.starts_with(rows_start) && broken.what.ends_with(')') &&
+        broken.what.starts_with("the query `")) {
+      const std::string rows = broken.what.substr(rows_start.size());
+      steps.emplace_back("Rows: " + shown(rows.substr(0, rows.size() - 1), max_reason_size));
+    } else if (summary != broken.what || summary.size() > max_headline) {
       steps.emplace_back(capital(shown(broken.what, max_reason_size)) + ".");
     }
   }

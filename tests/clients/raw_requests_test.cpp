@@ -11,14 +11,14 @@
 namespace faultrig::live {
 namespace {
 
-BoundSql bound_sql(std::string_view sql, const Value::List& values,
-                   SqlDialect dialect = SqlDialect::postgres) {
+std::string bound_sql(std::string_view sql, const Value::List& values,
+                      SqlDialect dialect = SqlDialect::postgres) {
   return bind_parameters(sql, values, dialect,
                          [](std::string_view text) { return "<" + std::string(text) + ">"; });
 }
 
 TEST(SqlParameters, each_value_becomes_one_literal) {
-  EXPECT_EQ(bound_sql("SELECT $2,1-$1", {-5, "it's $1"}).text, "SELECT  <it's $1> ,1- (-5) ");
+  EXPECT_EQ(bound_sql("SELECT $2,1-$1", {-5, "it's $1"}), "SELECT  <it's $1> ,1- (-5) ");
   EXPECT_THROW(bound_sql("SELECT $2", {1}), std::invalid_argument);
   EXPECT_THROW(bound_sql("SELECT '$1'", {1}), std::invalid_argument);
 }
@@ -26,11 +26,11 @@ TEST(SqlParameters, each_value_becomes_one_literal) {
 TEST(SqlParameters, quotes_and_comments_hide_parameters_and_semicolons) {
   for (const char* sql : {"'a''$1;b'", "E'\\'$1;b'", "$x$ $1;b $x$", "/* /* */ $1;b */", "a$1",
                           "1; -- $1;b", "\"$1;b\""}) {
-    EXPECT_EQ(bound_sql(sql, {}).text, sql);
-    EXPECT_FALSE(bound_sql(sql, {}).has_several_statements) << sql;
+    EXPECT_EQ(bound_sql(sql, {}), sql);
+    EXPECT_EQ(split_statements(sql, SqlDialect::postgres).size(), 1) << sql;
   }
-  EXPECT_FALSE(bound_sql("'\\';b' # ;c", {}, SqlDialect::mysql).has_several_statements);
-  EXPECT_TRUE(bound_sql("'\\';b", {}).has_several_statements);
+  EXPECT_EQ(split_statements("'\\';b' # ;c", SqlDialect::mysql).size(), 1);
+  EXPECT_EQ(split_statements("'\\';b", SqlDialect::postgres).size(), 2);
 }
 
 TEST(RawRequests, paths_and_queries_are_encoded) {

@@ -7,47 +7,81 @@
 namespace faultrig::live {
 namespace {
 
-auto age_in(const std::string& condition) {
-  return min_row_age("SELECT id FROM orders o WHERE status = 'new' AND " + condition).count();
+using namespace std::chrono_literals;
+
+constexpr const char* overdue = "SELECT id FROM jobs WHERE due < now()";
+
+// A result in which the counts of the first `empty` shifts are 0, and the other near ones `near`.
+Value::List forecast(std::size_t empty, int near, int distant) {
+  Value::List counts(empty, Value(0));
+  counts.resize(13, Value(near));
+  counts.emplace_back(distant);
+  return {Value(counts)};
 }
 
-TEST(RowAge, each_usual_way_to_say_older_than_is_read) {
-  for (const char* condition :
-       {"at < now() - interval '30 seconds'", "o.at <= (CURRENT_TIMESTAMP - INTERVAL '30s')",
-        "at < NOW() - INTERVAL 30 SECOND", "at < DATE_SUB(NOW(3), INTERVAL 30 SECOND)",
-        "now() - o.at > '30 sec'::interval", "at + interval '30' second < now()",
-        "now() > at + interval '30000 ms'", "now() - interval '30 s' > at",
-        "at < (now() AT TIME ZONE 'utc') - interval '30 seconds'",
-        "at < timezone('utc', now()) - interval '30 seconds'",
-        "now() - coalesce(claimed_at, at) > interval '30 seconds'",
-        "age(now(), at) > interval '30 seconds'", "TIMESTAMPDIFF(SECOND, at, NOW()) > 30",
-        "extract(epoch FROM (now() - at)) > 30", "at < now() - interval '1 second' * 30",
-        "at < now() - 30 * interval '1 second'", "extract(epoch FROM now() - at) > 2 * 15 LIMIT 5",
-        "(at < now() - interval '5 s') OR (is_taken AND at < now() - interval '30 s')",
-        "at <\n  now() - interval '30 seconds'"}) {
-    EXPECT_EQ(age_in(condition), 30'000) << condition;
-  }
-  EXPECT_EQ(age_in("at < now() - interval '2 minutes'"), 120'000);
-  EXPECT_EQ(age_in("at < now() - interval '1 hour'"), 3'600'000);
+AgingRows with_definitions(const std::string& sql, const Value::List& definitions = {}) {
+  AgingRows rows(sql, SqlDialect::postgres);
+  EXPECT_TRUE(rows.is_waiting(0s));
+  rows.take(&definitions, 0s);
+  return rows;
 }
 
-TEST(RowAge, a_condition_that_keeps_young_rows_has_none) {
-  for (const char* condition : {"at > now() - interval '1 hour'", "now() - at < interval '1 hour'",
-                                "now() < at + interval '20 s'", "expires < now()", "true"}) {
-    EXPECT_EQ(age_in(condition), 0) << condition;
-  }
+void take(AgingRows& rows, const Value::List& result, std::chrono::seconds now) {
+  EXPECT_EQ(rows.next_query(now), rows.forecast_query());
+  rows.take(&result, now);
 }
 
-TEST(RowAge, any_other_use_of_the_time_is_noticed) {
-  EXPECT_TRUE(has_unknown_age_limit("SELECT id FROM t WHERE at < now() - ttl * interval '1 s'"));
-  for (const char* limit : {"interval '1 s' * ttl", "interval '1 minute 30 seconds'",
-                            "interval '1 s' OR at < now() - make_interval(secs => ttl)"}) {
-    EXPECT_TRUE(has_unknown_age_limit(std::string("SELECT 1 FROM t WHERE at < now() - ") + limit))
-        << limit;
+TEST(RowAge, only_calls_for_the_current_time_are_moved_ahead) {
+  EXPECT_EQ(
+      with_time_ahead("a < NOW (3) OR b < current_timestamp; -- now()", SqlDialect::mysql, 5s),
+      "a < (NOW (3) + INTERVAL '5' SECOND) OR b < (current_timestamp + INTERVAL '5' SECOND)   ");
+  EXPECT_EQ(with_time_ahead("unix_timestamp() - unix_timestamp(at)", SqlDialect::mysql, 5s),
+            "(unix_timestamp() + 5) - unix_timestamp(at)");
+  const std::string timeless = "SELECT now, 'now()', \"current_date\", known() FROM t";
+  EXPECT_EQ(with_time_ahead(timeless, SqlDialect::postgres, 5s), timeless);
+  EXPECT_FALSE(with_definitions(timeless).is_waiting(0s));
+}
+
+TEST(RowAge, the_wait_ends_when_the_last_row_is_old_enough_or_gone) {
+  AgingRows rows = with_definitions(overdue);
+  take(rows, forecast(4, 7, 7), 0s);
+  EXPECT_TRUE(rows.is_waiting(29s));
+  EXPECT_FALSE(rows.is_waiting(30s));
+  take(rows, forecast(0, 0, 0), 2s);
+  EXPECT_FALSE(rows.is_waiting(2s));
+}
+
+TEST(RowAge, a_heartbeat_is_waited_for_once_but_a_younger_row_extends_the_wait) {
+  AgingRows rows = with_definitions(overdue);
+  take(rows, forecast(2, 1, 1), 0s);
+  take(rows, forecast(2, 1, 1), 9s);
+  EXPECT_FALSE(rows.is_waiting(10s));
+  take(rows, forecast(3, 1, 1), 10s);
+  EXPECT_TRUE(rows.is_waiting(29s));
+}
+
+TEST(RowAge, only_the_distant_rows_of_the_run_count) {
+  AgingRows rows = with_definitions(overdue);
+  rows.take_initial_forecast(forecast(0, 0, 3));
+  take(rows, forecast(0, 0, 5), 0s);
+  EXPECT_EQ(rows.distant_rows(), 2);
+  EXPECT_TRUE(rows.is_waiting(74s));
+  take(rows, forecast(0, 0, 3), 1s);
+  EXPECT_FALSE(rows.is_waiting(1s));
+}
+
+TEST(RowAge, a_limit_that_cannot_be_measured_gets_the_default_wait) {
+  const Value::List definitions = {Value::list({"Stuck", "SELECT * FROM t WHERE is_old(at)"}),
+                                   Value::list({"is_old", "SELECT $1 < now() - ttl()"}),
+                                   Value::list({"loop", "SELECT * FROM loop"})};
+  EXPECT_FALSE(with_definitions("TABLE loop", definitions).has_unknown_limit());
+  AgingRows failing = with_definitions(overdue);
+  failing.take(nullptr, 0s);
+  for (const AgingRows& rows : {with_definitions("TABLE \"Stuck\"", definitions), failing}) {
+    EXPECT_TRUE(rows.has_unknown_limit());
+    EXPECT_TRUE(rows.is_waiting(74s));
+    EXPECT_FALSE(rows.is_waiting(75s));
   }
-  EXPECT_FALSE(has_unknown_age_limit("SELECT id FROM t WHERE at < now() - interval '1 s'"));
-  EXPECT_TRUE(has_unknown_age_limit("SELECT id FROM t WHERE due < now()"));
-  EXPECT_FALSE(has_unknown_age_limit("SELECT id FROM t WHERE paid_timestamp IS NULL"));
 }
 
 }  // namespace

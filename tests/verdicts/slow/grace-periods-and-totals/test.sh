@@ -17,3 +17,11 @@ run 0 leases
 sed -i 's/30 seconds/1 hour/' target.toml
 run 2 skips
 expect_output 'ignores rows for longer than the run lasts'
+run 0 leases
+
+# The limit may be in any form, or in a view.
+query 'SELECT n FROM orders WHERE NOT is_done AND at + make_interval(secs => 15) < now()'
+run 1 skips
+echo "CREATE VIEW stuck AS SELECT n FROM orders WHERE NOT is_done AND at < now() - interval '15 s';" >>schema.sql
+query 'SELECT * FROM stuck'
+run 1 skips
