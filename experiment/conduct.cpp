@@ -344,6 +344,11 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
   if (log_clock) log_clock->record_sizes(context.driver.now());
   logs.read_to_end();
   if (logs.has_fallen_behind()) rules.note_delay();
+  if (logs.are_logs_empty()) rules.note_empty_logs();
+  for (const NodeRecord& node : record.nodes) {
+    for (const auto& [event, since] : logs.buffered_events(node.name))
+      rules.note_buffered(node.name, event, since);
+  }
   for (RunObserver* observer : extra_observers) observer->note_in(record);
   rules.note_in(record);
   if (const auto unmet = clock ? clock->unmet() : std::nullopt; unmet && record.main_ended) {

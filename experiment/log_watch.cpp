@@ -148,9 +148,16 @@ void LogWatch::read_to_end() {
   }
 }
 
+std::map<std::string, Time> LogWatch::buffered_events(const NodeName& node) const {
+  const auto log = logs_.find(node);
+  return log == logs_.end() ? std::map<std::string, Time>()
+                            : log->second.buffering.buffered_events();
+}
+
 // Returns whether more may be waiting.
 bool LogWatch::read_more(const NodeName& node, Log& log) {
   const std::string text = read_from(log.file, log.read);
+  log.buffering.note_read(text.size(), driver_->now());
   for (std::size_t start = 0; start < text.size();) {
     const std::size_t end = std::min(text.find('\n', start), text.size());
     if (!log.is_cut) log.partial.append(text, start, end - start);
@@ -204,11 +211,15 @@ void LogWatch::take_whole_line(const NodeName& node, const std::string& line) {
   }
   if (ready_ && !ready_nodes_.contains(node) && ready_->matches_line(line))
     ready_nodes_.insert(node);
+  has_lines_ = has_lines_ || !line.starts_with(agent_prefix);
   if (line_) line_(node, line);
   if (!tell_) return;
   for (const auto& [name, expression] : events_) {
     LogExpression::Search search = expression.search(line);
-    if (search.fields) tell_({node, name, std::move(*search.fields)});
+    if (search.fields) {
+      if (logs_.contains(node)) logs_.at(node).buffering.note_event(name);
+      tell_({node, name, std::move(*search.fields)});
+    }
     if (search.gave_up && unread_) {
       unread_(node, name,
               "takes too long to match against its pattern; avoid lookaheads and backreferences");

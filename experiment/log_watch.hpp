@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "experiment/log_buffering.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest.hpp"
@@ -71,6 +72,10 @@ class LogWatch final : public RunObserver {
   }
   // Whether a log has ever grown faster than it was read.
   bool has_fallen_behind() const { return has_fallen_behind_; }
+  // The events that the node seems to buffer, as LogBuffering returns them.
+  std::map<std::string, Time> buffered_events(const NodeName& node) const;
+  // Whether logs were read, and no node has logged a line of its own.
+  bool are_logs_empty() const { return !logs_.empty() && !has_lines_; }
 
  private:
   struct Log {
@@ -78,6 +83,7 @@ class LogWatch final : public RunObserver {
     std::uint64_t read = 0;  // how many bytes have been read
     std::string partial;     // a line without its end
     bool is_cut = false;     // that line is too long to keep
+    LogBuffering buffering;
   };
   // Processes the next chunk of the log. Returns true if it was so large that more may be waiting.
   bool read_more(const NodeName& node, Log& log);
@@ -91,6 +97,7 @@ class LogWatch final : public RunObserver {
   std::optional<LogExpression> ready_, leader_, position_, snapshot_;
   bool asks_leader_command_ = false;
   bool has_fallen_behind_ = false;
+  bool has_lines_ = false;
   std::map<std::string, LogExpression> events_;  // by name
   std::string waits_for_;  // the message for a node that does not become ready
   std::map<NodeName, Log> logs_;

@@ -6,11 +6,13 @@
 #include <filesystem>
 #include <iterator>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
 #include "checkers/rules/scripted_rules.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/targets.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/faults/fault_catalog.hpp"
@@ -91,6 +93,17 @@ void refuse_misspelled_events(const TargetManifest& manifest, const std::vector<
   }
 }
 
+bool is_given_trace(const TargetManifest& manifest) {
+  const auto names_trace = [](const std::string& text) {
+    return strings::contains(text, "{trace}");
+  };
+  return std::ranges::any_of(manifest.command, names_trace) ||
+         std::ranges::any_of(manifest.environment | std::views::values, names_trace) ||
+         std::ranges::any_of(manifest.files, names_trace, &NodeFile::text) ||
+         !behind_stdio(manifest.command).empty() ||
+         std::ranges::any_of(manifest.services, is_given_trace, &Service::node);
+}
+
 }  // namespace
 
 std::vector<Rule> read_rules(const std::string& texts, const SourcePlace& place) {
@@ -140,6 +153,15 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
     names_.push_back(rule.name);
     longest_wait_ = std::max(longest_wait_, rule.within);
     counts_from_healing_ = counts_from_healing_ || rule.counts_from_healing;
+    if (rule.form != Rule::Form::never || !is_live) continue;
+    const auto is_logged = [&](const std::string& event) {
+      return manifest.events.contains(event);
+    };
+    const auto has_source = [&](const std::string& event) {
+      return is_logged(event) || event.starts_with("faultrig.") || is_given_trace(manifest);
+    };
+    if (std::ranges::all_of(rule.events, is_logged)) never_logged_.push_back(rule.name);
+    if (!std::ranges::all_of(rule.events, has_source)) without_source_.push_back(rule.name);
   }
   for (const std::string& text : manifest.live_rules) {
     const std::string why = is_live ? why_skipped(text, manifest) : "";
@@ -230,6 +252,23 @@ void RuleWatch::note_ends(const RunRecord& record) {
   if (record.healed) checker_.note_healed(*record.healed);
 }
 
+void RuleWatch::note_missing_evidence(RunRecord& record) const {
+  if (driver_ == nullptr) return;  // stored logs may be traces
+  if (are_logs_empty_ && !never_logged_.empty()) {
+    record.warnings.push_back(fmt::format(
+        "rule `{}` had nothing to check, since no node logged a line; faultrig reads only standard "
+        "output and standard error, and cannot see what a node has not flushed",
+        fmt::join(never_logged_, "` and `")));
+  }
+  if (continuity_.lines() > 0) return;
+  for (const std::string& rule : without_source_) {
+    record.rules->not_judged.push_back(fmt::format(
+        "rule `{}` was not checked: [events] has no pattern for its event, and no node is given "
+        "{{trace}}",
+        rule));
+  }
+}
+
 void RuleWatch::note_in(RunRecord& record) {
   if (continuity_.lines() > 0) {
     record.traces = TraceRecord{continuity_.lines(), continuity_.with_gaps()};
@@ -258,6 +297,8 @@ void RuleWatch::note_in(RunRecord& record) {
   record.rules = RulesRecord{names_, checker_.unchecked_rules(),
                              checker_.unchecked_rules(RuleJudge::UncheckedFilter::events)};
   record.rules->queries = others.queries;
+  record.rules->row_spans = others.row_spans;
+  note_missing_evidence(record);
   std::ranges::copy(others.names, std::back_inserter(record.rules->names));
   std::ranges::copy(others.not_judged, std::back_inserter(record.rules->not_judged));
 }

@@ -63,6 +63,12 @@ class RuleWatch final : public RunObserver {
   void note_delay() {
     if (reads_logs_) checker_.note_delay();
   }
+  // Records that from this time on, the node may have kept this event in a buffer.
+  void note_buffered(const std::string& node, const std::string& event, Time since) {
+    checker_.note_buffered(node, event, since);
+  }
+  // Records that no node has logged anything.
+  void note_empty_logs() { are_logs_empty_ = true; }
   // Call this whenever a fault's record changes. A node that is replaced starts without its state.
   void note_fault(const FaultRecord& fault);
 
@@ -75,7 +81,12 @@ class RuleWatch final : public RunObserver {
   // Checks the events that were buffered since healing began, with `healed_event` inserted at its
   // time.
   void check_buffered_events(const RunRecord& record);
+  // Says which `never` rules have passed without any line to look at.
+  void note_missing_evidence(RunRecord& record) const;
 
+  std::vector<std::string> never_logged_;    // the `never` rules that depend on [events] alone
+  std::vector<std::string> without_source_;  // those whose events nothing could produce
+  bool are_logs_empty_ = false;
   std::vector<std::string> names_;    // the rules' names
   std::string warning_;               // about live rules that cannot be checked
   bool is_live_ = false;              // lines of traces are numbered, and may be missing

@@ -296,6 +296,8 @@ void LiveSearch::note_coverage(const Trial& trial) {
   membership_ = std::max(membership_, membership_outcome(trial.run.record));
   if (membership_ == MembershipOutcome::worked) variation_.trust_membership();
   if (result.validity == Validity::valid && phase_ == Phase::exploring) ++valid_varied_runs_;
+  if (result.validity == Validity::unknown) ++unknown_runs_[result.workload];
+  if (result.environment_error.starts_with("setup error")) setup_errors_.insert(result.workload);
   if (result.validity != Validity::unknown) {
     checked_workloads_[result.workload] |= !trial.run.record.faults.empty();
   } else if (const Verdict* const suspicion = suspicion_in(result.verdicts)) {
@@ -331,6 +333,18 @@ std::optional<CampaignDoubt> LiveSearch::doubt() const {
   if (!stopped_.empty() ||
       std::ranges::any_of(unknowns_, [](const auto& one) { return one.second.is_suspicious; })) {
     return CampaignDoubt{CampaignDoubt::Cause::suspected_bug, "a possible bug is unresolved"};
+  }
+  for (const auto& [workload, runs] : unknown_runs_) {
+    constexpr std::uint64_t min_runs = 5;  // a few short runs may be unknown by chance
+    if (checked_workloads_.contains(workload)) continue;
+    if (setup_errors_.contains(workload)) {
+      return CampaignDoubt{CampaignDoubt::Cause::error,
+                           fmt::format("workload {} has a setup error", workload)};
+    }
+    if (runs >= min_runs && valid_varied_runs_ > 0) {
+      return CampaignDoubt{CampaignDoubt::Cause::incomplete,
+                           fmt::format("no run of workload {} had a verdict", workload)};
+    }
   }
   if (valid_varied_runs_ > 0) return std::nullopt;
   return CampaignDoubt{CampaignDoubt::Cause::incomplete, "none of the varied runs was valid"};

@@ -152,8 +152,10 @@ class LiveSearch final : public Strategy {
   std::map<std::string, Duration> times_;                   // see LiveSearchReport
   TracebackTally tracebacks_;
   ErrorLineTally error_lines_;
-  std::map<std::string, FaultCount> faults_;       // by kind
-  std::map<std::string, bool> checked_workloads_;  // whether each was checked under faults
+  std::map<std::string, FaultCount> faults_;           // by kind
+  std::map<std::string, bool> checked_workloads_;      // whether each was checked under faults
+  std::map<std::string, std::uint64_t> unknown_runs_;  // by workload
+  std::set<std::string> setup_errors_;                 // the workloads that had one
 };
 
 }  // namespace faultrig

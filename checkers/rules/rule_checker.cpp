@@ -292,6 +292,7 @@ void RuleJudge::check_prerequisites(RuleState& followed, const PendingEvent& wai
                   heard.empty() ? "nobody" : fmt::format("only {}", fmt::join(heard, " and ")),
                   quoted_alternatives(rule.others), missing);
   std::set<std::string> possible = incomplete_logs(followed);
+  possible.merge(buffering_nodes(followed, waiting.event));
   possible.insert(heard.begin(), heard.end());
   if (missing_quorum(rule, waiting.event, possible).empty()) {
     return report_absence(followed, waiting.event, std::move(what));
@@ -513,7 +514,34 @@ std::set<std::string> RuleJudge::incomplete_logs(const RuleState& followed) cons
   return nodes;
 }
 
+void RuleJudge::note_buffered(const std::string& node, const std::string& event, Time since) {
+  const auto rules = concerned_.find(event);
+  if (rules == concerned_.end()) return;
+  for (const RuleUse& use : rules->second) {
+    if (!use.is_other) continue;
+    Time& earliest = rules_[use.rule].buffered.try_emplace(node, since).first->second;
+    earliest = std::min(earliest, since);
+  }
+}
+
+std::set<std::string> RuleJudge::buffering_nodes(const RuleState& followed,
+                                                 const Occurrence& event) {
+  std::set<std::string> nodes;
+  for (const auto& [node, since] : followed.buffered) {
+    if (event.at + followed.rule.within >= since) nodes.insert(node);
+  }
+  return nodes;
+}
+
 void RuleJudge::report_absence(RuleState& followed, const Occurrence& event, std::string what) {
+  if (const auto buffering = buffering_nodes(followed, event); !buffering.empty()) {
+    if (!followed.excused.empty()) return;
+    followed.excused = fmt::format(
+        "{}; but the log of {} arrived in blocks, so have it flush each line, as "
+        "PYTHONUNBUFFERED=1 or `stdbuf -oL` do",
+        what, fmt::join(buffering, " and "));
+    return;
+  }
   const std::set<std::string> nodes = incomplete_logs(followed);
   if (nodes.empty()) return report(followed, event.node, event.at, std::move(what));
   if (!followed.excused.empty()) return;

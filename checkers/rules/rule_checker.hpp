@@ -66,6 +66,8 @@ class RuleJudge {
   // line ...".
   void note_unparsed(const std::string& node, const std::string& event, Time at,
                      std::string_view why);
+  // Records that from this time on, the node may have kept this event in a buffer.
+  void note_buffered(const std::string& node, const std::string& event, Time since);
   // Records that events arrived later than `max_delay` allows, so that their times prove nothing.
   void note_delay() { is_delayed_ = true; }
   // Records that a node joins or leaves the cluster, so that a majority need not count it.
@@ -151,9 +153,10 @@ class RuleJudge {
     ByKeys<Occurrence>
         issued;  // for `grows` without a global order: by keys and value, of any node
     Skipped skipped;
-    std::set<std::string> unread;  // nodes with a skipped event of Rule::others
-    std::string excused;           // the first violation that missing lines may explain
-    std::uint64_t unanswered = 0;  // triggers without a follow-up, counted at the end
+    std::set<std::string> unread;          // nodes with a skipped event of Rule::others
+    std::map<std::string, Time> buffered;  // by node, since when such an event may be missing
+    std::string excused;                   // the first violation that missing lines may explain
+    std::uint64_t unanswered = 0;          // triggers without a follow-up, counted at the end
     std::map<Value::List, std::pair<Reached, Reached>> reached;  // of its events, and of the others
     std::map<Value::List, Ceiling> ceilings;
     std::shared_ptr<RuleScript> script;
@@ -206,6 +209,8 @@ class RuleJudge {
   std::string why_not_checked(const RuleState& followed) const;
   // Returns the nodes whose logs have gaps, or unreadable events of Rule::others.
   std::set<std::string> incomplete_logs(const RuleState& followed) const;
+  // Returns the nodes in whose buffers an event may have been that this one needs.
+  static std::set<std::string> buffering_nodes(const RuleState& followed, const Occurrence& event);
   // Reports a violation that rests on the absence of an event. If some log is incomplete, it
   // records `what` as a reason why the rule is unchecked instead.
   void report_absence(RuleState& followed, const Occurrence& event, std::string what);

@@ -40,7 +40,7 @@ constexpr Marker markers[] = {
     {"Assertion `", "failed", Runtime::native, Severity::fatal, false},
     {"Assertion '", "failed", Runtime::native, Severity::fatal, false},
     {"Assertion \"", "failed", Runtime::native, Severity::fatal, false},
-    {"Assertion failed", "", Runtime::native, Severity::fatal, false},
+    {"Assertion failed:", "", Runtime::native, Severity::fatal, false},
     {"ASSERTION FAILED", "", Runtime::native, Severity::fatal, true, true},
     {"Guru Meditation", "", Runtime::native, Severity::fatal, true},
     {"Assertion failure", "", Runtime::native, Severity::fatal, true},
@@ -86,6 +86,7 @@ constexpr Marker markers[] = {
     {"** (EXIT from ", "", Runtime::script, Severity::logged, true},
     {"** (throw) ", "", Runtime::script, Severity::logged, true},
     // Many programs have assertion macros of their own.
+    {"Assertion failed", "", Runtime::native, Severity::logged, false},
     {"assertion failed", "", Runtime::native, Severity::logged, false},
 };
 

@@ -198,6 +198,7 @@ class HttpConversation final : public ProtocolSession {
                                     const HttpRequest& first) {
     HttpRequest request = first;
     std::vector<Value::List> pages;
+    std::vector<std::string> bodies;
     Value::List ids;
     std::set<std::string> visited;
     std::vector<MarkedRow> marked_rows;
@@ -235,10 +236,12 @@ class HttpConversation final : public ProtocolSession {
       pages.push_back(page->as_list());
       const Value::List page_ids = row_ids_in(answer.body, templates_->answers.at("read"));
       ids.insert(ids.end(), page_ids.begin(), page_ids.end());
+      bodies.push_back(std::move(answer.body));
       if (is_last) break;
       pages_read_ = pages.size();
       co_await wire_.connect(address);
     }
+    drop_failed_attempts(bodies, templates_->answers.at("read"), pages, ids, marked_rows);
     settings_.run->marked_rows = std::move(marked_rows);
     const Value elements = templates_->pages->join(std::move(pages), version, ids);
     co_return workload_response(settings_.workload, "read", elements);

@@ -94,21 +94,32 @@ auto failed_attempt_test(const Value::List& rows) {
   };
 }
 
-void drop_failed_attempts(Value::List& rows, std::string_view field,
-                          std::vector<MarkedRow>* uncertain) {
+// Returns for each row whether it is a failed attempt beside another row of its element.
+std::vector<bool> find_failed_attempts(const Value::List& rows, std::string_view field,
+                                       std::vector<MarkedRow>* uncertain) {
   const auto is_failed_attempt = failed_attempt_test(rows);
   std::set<std::optional<Value>> listed;
   for (const Value& row : rows) {
     if (!is_failed_attempt(row)) listed.insert(value_at_json_path(row, field));
   }
-  std::erase_if(rows, [&](const Value& row) {
-    if (!is_failed_attempt(row)) return false;
-    const std::optional<Value> element = value_at_json_path(row, field);
-    if (listed.insert(element).second) return false;
-    if (uncertain != nullptr && element && !has_certainly_failed(row))
-      uncertain->push_back({unquoted_integer(*element), row});
-    return true;
-  });
+  std::vector<bool> is_extra(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (!is_failed_attempt(rows[i])) continue;
+    const std::optional<Value> element = value_at_json_path(rows[i], field);
+    is_extra[i] = !listed.insert(element).second;
+    if (is_extra[i] && uncertain != nullptr && element && !has_certainly_failed(rows[i]))
+      uncertain->push_back({unquoted_integer(*element), rows[i]});
+  }
+  return is_extra;
+}
+
+// Erases the values that are marked, counting from `first`.
+void erase_marked(Value::List& values, const std::vector<bool>& marks, std::size_t first = 0) {
+  Value::List rest;
+  for (Value& value : values) {
+    if (!marks.at(first++)) rest.push_back(std::move(value));
+  }
+  values = std::move(rest);
 }
 
 }  // namespace
@@ -119,11 +130,40 @@ std::string without_failed_attempts(std::string body, std::string_view path,
   try {
     const Value all = parse_json(body);
     const Value rest = with_edited_rows(all, path, [&](Value::List& rows, std::string_view field) {
-      drop_failed_attempts(rows, field, uncertain);
+      erase_marked(rows, find_failed_attempts(rows, field, uncertain));
     });
     return rest == all ? body : rest.to_string();
   } catch (const JsonError&) {
     return body;
+  }
+}
+
+void drop_failed_attempts(const std::vector<std::string>& bodies, std::string_view path,
+                          std::vector<Value::List>& pages, Value::List& ids,
+                          std::vector<MarkedRow>& uncertain) {
+  if (std::ranges::none_of(bodies, names_failed_attempt)) return;
+  Value::List all;
+  std::string_view element_path;
+  for (std::size_t page = 0; page < pages.size(); ++page) {
+    const std::size_t end = all.size() + pages[page].size();
+    try {
+      with_edited_rows(parse_json(bodies.at(page)), path,
+                       [&](const Value::List& rows, std::string_view field) {
+                         all.insert(all.end(), rows.begin(), rows.end());
+                         element_path = field;
+                       });
+    } catch (const JsonError&) {
+      return;
+    }
+    if (all.size() != end) return;  // a row does not have exactly one element
+  }
+  const std::vector<bool> is_extra = find_failed_attempts(all, element_path, &uncertain);
+  if (ids.size() == all.size()) erase_marked(ids, is_extra);
+  std::size_t first = 0;
+  for (Value::List& page : pages) {
+    const std::size_t size = page.size();
+    erase_marked(page, is_extra, first);
+    first += size;
   }
 }
 

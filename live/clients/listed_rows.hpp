@@ -22,6 +22,11 @@ struct MarkedRow {
 std::string without_failed_attempts(std::string body, std::string_view path,
                                     std::vector<MarkedRow>* uncertain = nullptr);
 
+// Does the same across the pages of a list, which are given with their bodies and the rows' IDs.
+void drop_failed_attempts(const std::vector<std::string>& bodies, std::string_view path,
+                          std::vector<Value::List>& pages, Value::List& ids,
+                          std::vector<MarkedRow>& uncertain);
+
 // Returns whether a row of the list has a status that says that it failed.
 bool has_failed_row(const std::string& body, std::string_view path);
 

@@ -22,7 +22,7 @@ constexpr int near_shifts[] = {0, 5, 10, 20, 30, 45, 60, 90, 120, 180, 300, 450,
 constexpr seconds distant_shift = std::chrono::days(400);
 constexpr seconds forecast_interval{1};
 
-constexpr std::string_view definitions_query =
+constexpr std::string_view definitions_template =
     "SELECT table_name, view_definition FROM information_schema.views WHERE table_schema NOT IN "
     "({0}) UNION ALL SELECT routine_name, routine_definition FROM information_schema.routines "
     "WHERE routine_schema NOT IN ({0})";
@@ -126,12 +126,16 @@ std::string with_time_ahead(const std::string& sql, SqlDialect dialect, seconds 
       ++at;
       continue;
     }
-    const std::string amount = strings::lower_case(tokens[at]) == "unix_timestamp"
-                                   ? std::to_string(shift.count())
-                                   : fmt::format("INTERVAL '{}' SECOND", shift.count());
-    text += '(';
-    for (const std::size_t end = at + length; at < end; ++at) text += tokens[at];
-    text += fmt::format(" + {})", amount);
+    const std::string name = strings::lower_case(tokens[at]);
+    std::string call;
+    for (const std::size_t end = at + length; at < end; ++at) call += tokens[at];
+    if (name == "unix_timestamp") {
+      text += fmt::format("({} + {})", call, shift.count());
+    } else if (name == "current_date" || name == "curdate") {
+      text += fmt::format("CAST(now() + INTERVAL '{}' SECOND AS DATE)", shift.count());
+    } else {
+      text += fmt::format("({} + INTERVAL '{}' SECOND)", call, shift.count());
+    }
   }
   return text;
 }
@@ -145,16 +149,21 @@ void AgingRows::take_initial_forecast(const Value::List& rows) {
   initial_distant_rows_ = read_forecast(rows).value_or(Forecast()).distant_rows;
 }
 
-std::string AgingRows::next_query(Elapsed now) const {
-  if (!has_definitions_) return fmt::format(definitions_query, system_schemas);
-  return !last_forecast_ || now >= *last_forecast_ + forecast_interval ? forecast_query_ : "";
+std::string AgingRows::definitions_query() const {
+  return has_definitions_ ? "" : fmt::format(definitions_template, system_schemas);
 }
 
-void AgingRows::take(const Value::List* rows, Elapsed now) {
-  if (!std::exchange(has_definitions_, true)) {
-    has_unknown_limit_ = rows != nullptr && hides_clock(sql_, dialect_, *rows);
-    return;
-  }
+void AgingRows::take_definitions(const Value::List& rows) {
+  has_definitions_ = true;
+  has_unknown_limit_ = has_unknown_limit_ || hides_clock(sql_, dialect_, rows);
+}
+
+bool AgingRows::is_forecast_due(Elapsed now) const {
+  return !forecast_query_.empty() &&
+         (!last_forecast_ || now >= *last_forecast_ + forecast_interval);
+}
+
+void AgingRows::take_forecast(const Value::List* rows, Elapsed now) {
   const bool is_first = !std::exchange(last_forecast_, now);
   const std::optional<Forecast> forecast = rows != nullptr ? read_forecast(*rows) : std::nullopt;
   if (!forecast) {
@@ -174,7 +183,7 @@ void AgingRows::take(const Value::List* rows, Elapsed now) {
 }
 
 bool AgingRows::is_waiting(Elapsed now) const {
-  const bool lacks_result = !has_definitions_ || (!forecast_query_.empty() && !last_forecast_);
+  const bool lacks_result = !forecast_query_.empty() && !last_forecast_;
   return (has_upcoming_rows_ && now < wait_until_) ||
          ((lacks_result || has_unknown_limit_ || distant_rows_ > 0) && now < default_wait);
 }

@@ -33,10 +33,15 @@ class AgingRows {
   // Takes its result from before the first request, so that existing rows are not waited for.
   void take_initial_forecast(const Value::List& rows);
 
-  // Returns the next query to send after the final reads, or an empty string if there is none.
-  std::string next_query(Elapsed now) const;
-  // Takes its result, which is null if it failed.
-  void take(const Value::List* rows, Elapsed now);
+  // Returns a query for the definitions of views and functions, or an empty string if they are
+  // known.
+  std::string definitions_query() const;
+  void take_definitions(const Value::List& rows);
+  bool depends_on_time() const { return has_unknown_limit_ || !forecast_query_.empty(); }
+
+  bool is_forecast_due(Elapsed now) const;
+  // Takes a forecast from after the final reads, which is null if it failed.
+  void take_forecast(const Value::List* rows, Elapsed now);
   bool is_waiting(Elapsed now) const;
 
   // Whether the wait was the default, since the time that the query needs is not known.

@@ -14,6 +14,7 @@
 
 #include "checkers/strings.hpp"
 #include "harness/client.hpp"
+#include "harness/faults/fault_catalog.hpp"
 #include "harness/node/message.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
@@ -150,7 +151,7 @@ bool selects_constant(const std::string& sql) {
 
 bool has_alternatives(const std::string& sql) {
   static const LogExpression alternative(R"(\b(or|union)\b)");
-  return alternative.matches_line(strings::lower_case(sql));
+  return alternative.matches_line(outer_query(sql));
 }
 
 const Value* rows_of(const RpcResult& result) {
@@ -196,6 +197,7 @@ class SqlInvariantWatch final : public RunObserver {
 
   RunHooks attach(RunParts& parts) override {
     driver_ = &parts.driver;
+    injector_ = &parts.injector;
     return {.on_progress = true,
             .on_tick = true,
             .settle_timeout =
@@ -244,8 +246,8 @@ class SqlInvariantWatch final : public RunObserver {
             "invariant `{}` ignores rows for longer than the run lasts, and would return {} later",
             query.invariant.name, distant_rows));
       }
-      const bool is_draining = query.violation && query.invariant.is_eventual &&
-                               (!is_overdue(query) || query.hides_progress);
+      const bool is_draining =
+          query.violation && query.is_eventual && (!is_overdue(query) || query.hides_progress);
       if (query.violation && !is_draining) {
         record.broken_invariants.push_back(*query.violation);
       } else if (!query.has_held_at_end) {
@@ -257,6 +259,12 @@ class SqlInvariantWatch final : public RunObserver {
         rules.not_judged.push_back(
             fmt::format("{}:{}: invariant `{}` could not be checked after healing{}{}", place.file,
                         place.line, query.invariant.name, why.empty() ? "" : ": ", why));
+      } else if (!query.rows_under_skew.empty()) {
+        const SourcePlace& place = query.invariant.place;
+        rules.not_judged.push_back(fmt::format(
+            "{}:{}: invariant `{}` returned {} for a while, but it depends on the current time and "
+            "clocks had been skewed; leave out clock faults, or set `eventually = true`",
+            place.file, place.line, query.invariant.name, query.rows_under_skew));
       } else if (!query.data_error.empty()) {
         const SourcePlace& place = query.invariant.place;
         rules.not_judged.push_back(fmt::format("{}:{}: invariant `{}{}{}", place.file, place.line,
@@ -278,6 +286,10 @@ class SqlInvariantWatch final : public RunObserver {
     NodeName node;
     std::unique_ptr<NodeClient> client;
     AgingRows aging;
+    // One that depends on the time becomes eventual if it returns rows after a clock fault.
+    bool is_eventual = invariant.is_eventual;
+    std::string rows_under_skew = {};  // describes those
+    std::optional<Time> definitions_asked = {};
     Time due{};
     bool is_in_flight = false, has_worked = false, has_held_at_end = false;
     int rejections = 0;
@@ -298,7 +310,7 @@ class SqlInvariantWatch final : public RunObserver {
     std::vector<std::string> unseen_tables = {};
     std::set<std::string> empty_tables = {};
 
-    bool is_decided() const { return has_held_at_end || (violation && !invariant.is_eventual); }
+    bool is_decided() const { return has_held_at_end || (violation && !is_eventual); }
   };
 
   // When a query was sent, which is what its result describes.
@@ -308,7 +320,7 @@ class SqlInvariantWatch final : public RunObserver {
   Moment moment_of(const Query& query) const {
     if (is_before_load_) return Moment::before_load;
     const bool is_final =
-        query.invariant.is_eventual ? final_since_ != std::nullopt : drained_since_ != std::nullopt;
+        query.is_eventual ? final_since_ != std::nullopt : drained_since_ != std::nullopt;
     return is_final ? Moment::at_end : Moment::during_run;
   }
 
@@ -316,14 +328,15 @@ class SqlInvariantWatch final : public RunObserver {
   void send_due_queries() {
     for (Query& query : queries_) {
       if (!query.is_in_flight && !query.unseen_tables.empty()) look_for_rows(query);
+      if (!query.is_in_flight && query.has_worked) read_definitions(query);
       if (!query.is_in_flight && may_be_catching_up(query)) watch_column_sums(query);
       const bool is_early =
-          query.invariant.is_eventual && query.has_worked && !final_since_ && !is_lease_control_;
+          query.is_eventual && query.has_worked && !final_since_ && !is_lease_control_;
       if (query.is_in_flight || query.is_decided() || is_early || driver_->now() < query.due) {
         continue;
       }
       const bool watches_backlog =
-          query.invariant.is_eventual && (is_lease_control_ || (final_since_ && !has_deadline_));
+          query.is_eventual && (is_lease_control_ || (final_since_ && !has_deadline_));
       send(query, watches_backlog ? without_limit(query.invariant.sql) : query.invariant.sql,
            [this, &query, moment = moment_of(query)](const RpcResult& result) {
              query.due = driver_->now() + invariant_interval;
@@ -343,6 +356,15 @@ class SqlInvariantWatch final : public RunObserver {
           query.is_in_flight = false;
           take(result);
         });
+  }
+
+  // Its views and functions exist once the query has worked. A failure is retried after a check.
+  static void read_definitions(Query& query) {
+    const std::string sql = query.aging.definitions_query();
+    if (sql.empty() || std::exchange(query.definitions_asked, query.due) == query.due) return;
+    send(query, sql, [&query](const RpcResult& result) {
+      if (const Value* const rows = rows_of(result)) query.aging.take_definitions(rows->as_list());
+    });
   }
 
   bool may_be_catching_up(const Query& query) const {
@@ -383,6 +405,11 @@ class SqlInvariantWatch final : public RunObserver {
     query.spans = std::move(current);
   }
 
+  bool has_skewed_clocks() const {
+    return std::ranges::count(injector_->records(), to_string(FaultFamily::clock),
+                              &FaultRecord::family) > 0;
+  }
+
   void take_result(Query& query, const RpcResult& result, Moment moment) {
     const bool is_final = moment == Moment::at_end, is_initial = moment == Moment::before_load;
     const Value* const rows = rows_of(result);
@@ -403,33 +430,37 @@ class SqlInvariantWatch final : public RunObserver {
     }
     query.has_worked = true;
     query.error.clear();
-    if (query.invariant.is_eventual && is_lease_control_) note_spans(query, rows->as_list());
+    if (query.is_eventual && is_lease_control_) note_spans(query, rows->as_list());
     const std::multiset<Value> found(rows->as_list().begin(), rows->as_list().end());
     if (is_initial && !selects_constant(query.invariant.sql)) query.initial_rows = found;
-    if (query.invariant.is_eventual && !is_final) return;
+    if (!query.is_eventual && !found.empty() && query.aging.depends_on_time() &&
+        has_skewed_clocks()) {
+      query.is_eventual = true;
+      query.rows_under_skew = offending_rows(rows->as_list());
+    }
+    if (query.is_eventual && !is_final) return;
     ++results_;
     query.violation.reset();
     query.has_held_at_end = is_final && rows->as_list().empty();
-    if (query.has_held_at_end && !query.invariant.is_eventual) {
+    if (query.has_held_at_end && !query.is_eventual) {
       query.unseen_tables = filtered_tables(query.invariant.sql);
     }
     if (rows->as_list().empty()) return;
-    if (query.invariant.is_eventual && query.drain.has_advanced(rows->as_list())) {
+    if (query.is_eventual && query.drain.has_advanced(rows->as_list())) {
       query.hides_progress = !has_deadline_ && (query.hides_progress || !query.last_progress) &&
                              hides_backlog(query.invariant.sql, rows->as_list());
       query.last_progress = driver_->now();
     }
-    const bool is_old = is_initial || (query.invariant.is_eventual &&
-                                       std::ranges::includes(query.initial_rows, found));
+    const bool is_old =
+        is_initial || (query.is_eventual && std::ranges::includes(query.initial_rows, found));
     query.violation = BrokenInvariant{
         query.invariant.name,
-        fmt::format("the query `{}` {} {}{}", query.invariant.name,
-                    query.invariant.is_eventual ? "still returned" : "returned",
-                    offending_rows(rows->as_list()),
-                    !is_old ? ""
-                    : is_initial
-                        ? " before the first request, so check the initial data and the query"
-                        : " as before the first request, so check the initial data and the query"),
+        fmt::format(
+            "the query `{}` {} {}{}", query.invariant.name,
+            query.is_eventual ? "still returned" : "returned", offending_rows(rows->as_list()),
+            !is_old      ? ""
+            : is_initial ? " before the first request, so check the initial data and the query"
+                         : " as before the first request, so check the initial data and the query"),
         {},
         driver_->now(),
         query.node};
@@ -450,7 +481,7 @@ class SqlInvariantWatch final : public RunObserver {
   }
 
   void take_error(Query& query, const RpcResult& result) const {
-    if (query.invariant.is_eventual) query.violation.reset();  // it may hold by now
+    if (query.is_eventual) query.violation.reset();  // it may hold by now
     if (const auto* failure = std::get_if<RpcFailure>(&result)) query.error = failure->detail;
     const Value* const answer = std::get_if<Value>(&result);
     if (answer == nullptr) return;
@@ -461,7 +492,7 @@ class SqlInvariantWatch final : public RunObserver {
     if (is_rejected && query.has_worked && query.late_rejections++ == 0) {
       query.late_rejection = query.error;
     }
-    if (!query.invariant.is_eventual && query.has_worked && query.data_error.empty() &&
+    if (!query.is_eventual && query.has_worked && query.data_error.empty() &&
         is_data_error(answer->string_or("sqlstate", ""))) {
       query.data_error = query.error;
     }
@@ -476,8 +507,7 @@ class SqlInvariantWatch final : public RunObserver {
   }
 
   bool is_overdue(const Query& query) const {
-    if (!query.invariant.is_eventual)
-      return drained_since_ && last_check_ >= *drained_since_ + settle_;
+    if (!query.is_eventual) return drained_since_ && last_check_ >= *drained_since_ + settle_;
     if (has_deadline_ || !query.last_progress) return last_check_ >= *final_since_ + settle_;
     return last_check_ >= *query.last_progress + max_idle_time_;
   }
@@ -523,11 +553,10 @@ class SqlInvariantWatch final : public RunObserver {
     for (Query& query : queries_) {
       if (query.is_decided() || !query.aging.is_waiting(elapsed())) continue;
       is_waiting = true;
-      const std::string sql = query.aging.next_query(elapsed());
-      if (query.is_in_flight || sql.empty()) continue;
-      send(query, sql, [&query, elapsed](const RpcResult& result) {
+      if (query.is_in_flight || !query.aging.is_forecast_due(elapsed())) continue;
+      send(query, query.aging.forecast_query(), [&query, elapsed](const RpcResult& result) {
         const Value* const rows = rows_of(result);
-        query.aging.take(rows != nullptr ? &rows->as_list() : nullptr, elapsed());
+        query.aging.take_forecast(rows != nullptr ? &rows->as_list() : nullptr, elapsed());
       });
     }
     return is_waiting;
@@ -545,9 +574,7 @@ class SqlInvariantWatch final : public RunObserver {
     const auto is_done = [&](const Query& query) {
       return query.is_decided() || is_overdue(query);
     };
-    const auto may_drain = [&](const Query& query) {
-      return query.invariant.is_eventual && !is_done(query);
-    };
+    const auto may_drain = [&](const Query& query) { return query.is_eventual && !is_done(query); };
     // Rows that drain for too long make the run unknown, but the other invariants still count.
     const bool has_waited_enough = last_check_ >= *final_since_ + std::max(settle_, max_drain_time);
     if (!drained_since_ && (has_waited_enough || std::ranges::none_of(queries_, may_drain))) {
@@ -572,6 +599,7 @@ class SqlInvariantWatch final : public RunObserver {
   bool is_lease_control_;
   std::vector<RowSpan> row_spans_;
   Driver* driver_ = nullptr;
+  const FaultInjector* injector_ = nullptr;
   RunPhase phase_ = RunPhase::starting;
   bool is_before_load_ = false;
   std::optional<Time> healed_since_;   // the end of the final reads

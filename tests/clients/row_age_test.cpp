@@ -21,14 +21,13 @@ Value::List forecast(std::size_t empty, int near, int distant) {
 
 AgingRows with_definitions(const std::string& sql, const Value::List& definitions = {}) {
   AgingRows rows(sql, SqlDialect::postgres);
-  EXPECT_TRUE(rows.is_waiting(0s));
-  rows.take(&definitions, 0s);
+  rows.take_definitions(definitions);
   return rows;
 }
 
 void take(AgingRows& rows, const Value::List& result, std::chrono::seconds now) {
-  EXPECT_EQ(rows.next_query(now), rows.forecast_query());
-  rows.take(&result, now);
+  EXPECT_TRUE(rows.is_forecast_due(now));
+  rows.take_forecast(&result, now);
 }
 
 TEST(RowAge, only_calls_for_the_current_time_are_moved_ahead) {
@@ -76,7 +75,7 @@ TEST(RowAge, a_limit_that_cannot_be_measured_gets_the_default_wait) {
                                    Value::list({"loop", "SELECT * FROM loop"})};
   EXPECT_FALSE(with_definitions("TABLE loop", definitions).has_unknown_limit());
   AgingRows failing = with_definitions(overdue);
-  failing.take(nullptr, 0s);
+  failing.take_forecast(nullptr, 0s);
   for (const AgingRows& rows : {with_definitions("TABLE \"Stuck\"", definitions), failing}) {
     EXPECT_TRUE(rows.has_unknown_limit());
     EXPECT_TRUE(rows.is_waiting(74s));

@@ -17,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (statements.is_single_write() && statements.ends_with_call()) std::abort();
     AgingRows aging(std::string(sql), dialect);
     const faultrig::Value::List views = {faultrig::Value::list({"v", std::string(sql)})};
-    aging.take(&views, {});
+    aging.take_definitions(views);
     try {
       if (bind_parameters(sql, {}, dialect, nullptr) != sql) std::abort();
     } catch (const std::invalid_argument&) {
