@@ -46,7 +46,7 @@ constexpr std::string_view awaits_controls = "count only once control runs have 
 Finding identity_of(const Finding& finding) { return failure_of({&finding, 1}).value_or(finding); }
 
 std::string describe_instruments(Instruments instruments) {
-  if (instruments.untrapped_waits) return "timeouts on the host's clock";
+  if (instruments.untrapped_waits) return "the side effects of clock faults on timeouts";
   if (!instruments.stalls) return "fast clocks";
   return instruments.fast_clocks ? "fast clocks and trapped system calls" : "trapped system calls";
 }

@@ -248,8 +248,11 @@ class Tryout final : public RunObserver {
     std::string problem = problem_;
     if (problem.empty() && !record.broken_invariants.empty()) {
       const BrokenInvariant& broken = record.broken_invariants.front();
-      problem = fmt::format("The invariant `{}` is already broken without faults, so check it: {}",
-                            broken.property, broken.what);
+      problem =
+          fmt::format("The {} is already broken without faults, so check it: {}",
+                      broken.property.starts_with("rule `") ? broken.property
+                                                            : "invariant `" + broken.property + "`",
+                      broken.what);
     }
     if (problem.empty() && rows_) problem = rows_->row_ids();
     if (problem.empty()) problem = failed_query(record);

@@ -286,11 +286,12 @@ void RuleJudge::check_prerequisites(RuleState& followed, const PendingEvent& wai
   const std::string missing = missing_quorum(rule, waiting.event, heard);
   if (missing.empty()) return;
   std::string what =
-      fmt::format("{} at {} ({}), when {} had logged {}, and {}",
+      fmt::format("{} at {} ({}), when {} had logged {}{}",
                   rule_words::of(waiting.name, rule.keys, waiting.keys),
                   format_time(waiting.event.at), waiting.event.node,
                   heard.empty() ? "nobody" : fmt::format("only {}", fmt::join(heard, " and ")),
-                  quoted_alternatives(rule.others), missing);
+                  quoted_alternatives(rule.others),
+                  heard.empty() && missing.starts_with("1 of ") ? "" : ", and " + missing);
   std::set<std::string> possible = incomplete_logs(followed);
   possible.merge(buffering_nodes(followed, waiting.event));
   possible.insert(heard.begin(), heard.end());
@@ -518,7 +519,8 @@ void RuleJudge::note_buffered(const std::string& node, const std::string& event,
   const auto rules = concerned_.find(event);
   if (rules == concerned_.end()) return;
   for (const RuleUse& use : rules->second) {
-    if (!use.is_other) continue;
+    // A trigger that arrives late seems to follow its own follow-up.
+    if (!use.is_other && rules_[use.rule].rule.form != Rule::Form::then) continue;
     Time& earliest = rules_[use.rule].buffered.try_emplace(node, since).first->second;
     earliest = std::min(earliest, since);
   }

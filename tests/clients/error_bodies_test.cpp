@@ -38,6 +38,17 @@ TEST(ErrorBodies, a_row_that_is_not_applied_has_failed_only_beside_applied_ones)
             R"([{"applied":true,"n":1}])");
 }
 
+TEST(ErrorBodies, a_failed_attempt_may_be_on_another_page) {
+  std::vector<Value::List> pages = {{1, 2}, {1, 2, 3}};
+  Value::List ids = {10, 11, 12, 13, 14};
+  std::vector<MarkedRow> uncertain;
+  drop_failed_attempts(
+      {R"([{"n":1,"status":"failed"},{"n":2}])", R"([{"n":1},{"n":2},{"n":3,"status":"failed"}])"},
+      "*.n", pages, ids, uncertain);
+  EXPECT_EQ(pages, (std::vector<Value::List>{{2}, {1, 2, 3}}));
+  EXPECT_EQ(ids, (Value::List{11, 12, 13, 14}));
+}
+
 TEST(ErrorBodies, a_row_may_have_its_own_words_for_a_failure) {
   for (const std::string mark : {R"("paid":false)", R"("paymentStatus":"CARD_DECLINED")",
                                  R"("attributes":{"status":"failed"})"}) {

@@ -726,6 +726,12 @@ TEST(ExitCause, tracebacks_of_a_running_process_are_counted_by_identity) {
   EXPECT_EQ(process.tracebacks.distinct[0].at, seconds(1));
 }
 
+TEST(ExitCause, a_warning_about_an_assertion_does_not_explain_a_clean_exit) {
+  EXPECT_FALSE(ExitedProcess("WARN SAML Assertion failed validation\n").exit("exit 0").crash);
+  EXPECT_TRUE(ExitedProcess("Assertion failed: n > 0 (kv.c: put: 9)\n").exit("exit 0").crash);
+  EXPECT_TRUE(ExitedProcess("Assertion failed at kv.c:9\n").exit("exit 1").crash);
+}
+
 TEST(ExitCause, binary_output_stays_text) {
   ExitedProcess process("Assertion failed: \x1b[2J\a\xff" + std::string(100'000, 'x') + "\n");
   const std::string message = process.exit("signal 6").crash.value_or(Crash()).message;

@@ -1,0 +1,17 @@
+# shellcheck shell=bash
+require python3
+run() { expect_exit "$1" faultrig run ./target.toml --faults none --duration 6s --rate 50 --set "target.mode=$2" --rules "$3"; }
+
+# An event that is still in a buffer is neither missing nor late.
+for rule in 'ended: after begun with the same id' 'asked: then begun within 100ms with the same id'; do
+  run 0 correct "$rule"
+  run 1 skips "$rule"
+  run 2 buffered "$rule"
+  expect_output 'the log of n1 arrived in blocks'
+done
+run 2 buffered 'begun: then ended within 100ms with the same id'
+
+run 0 silent 'begun: never'
+expect_output 'had nothing to check, since no node logged a line'
+run 2 correct 'corruption: never'
+expect_output 'no node is given .trace.'
