@@ -346,7 +346,9 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
   if (logs.has_fallen_behind()) rules.note_delay();
   if (logs.are_logs_empty()) rules.note_empty_logs();
   for (const NodeRecord& node : record.nodes) {
-    for (const auto& [event, since] : logs.buffered_events(node.name))
+    const LogBuffering buffering = logs.buffering_of(node.name);
+    if (buffering.has_merged_lines()) rules.note_gap(node.name);
+    for (const auto& [event, since] : buffering.buffered_events())
       rules.note_buffered(node.name, event, since);
   }
   for (RunObserver* observer : extra_observers) observer->note_in(record);

@@ -19,7 +19,15 @@ void LogBuffering::note_read(std::size_t bytes, Time at) {
   now_ = at;
 }
 
+void LogBuffering::note_line(bool is_empty) {
+  ++lines_;
+  // An anchored pattern does not match the shared line, but one just before it.
+  if (is_empty && events_seen_ > 0 && lines_ <= last_event_line_ + 2) ++stray_ends_;
+}
+
 void LogBuffering::note_event(const std::string& name) {
+  ++events_seen_;
+  last_event_line_ = lines_;
   auto& [earlier, latest, latest_read, latest_time] = events_[name];
   if (std::exchange(latest_read, reads_) != reads_) {
     earlier = {earlier.lines + latest.lines, earlier.in_blocks + latest.in_blocks,

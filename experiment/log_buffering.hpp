@@ -23,6 +23,12 @@ class LogBuffering {
   // Returns the events that seem buffered, each with the time from which it may be late or missing.
   std::map<std::string, Time> buffered_events() const;
 
+  // Call this for each line, before its events.
+  void note_line(bool is_empty);
+  // Whether threads seem to write a line and its end apart, as Python's unbuffered `print` does.
+  // Two events then share a line now and then, and an empty line follows.
+  bool has_merged_lines() const { return stray_ends_ > 0 && 2 * stray_ends_ < events_seen_; }
+
  private:
   struct Counts {
     std::uint64_t lines = 0;
@@ -37,7 +43,8 @@ class LogBuffering {
   };
 
   std::map<std::string, Arrivals> events_;
-  std::uint64_t reads_ = 0;
+  std::uint64_t reads_ = 0, lines_ = 0, events_seen_ = 0, stray_ends_ = 0;
+  std::uint64_t last_event_line_ = 0;
   std::size_t bytes_ = 0, previous_bytes_ = 0;
   Time now_{};
 };

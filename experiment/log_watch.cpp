@@ -148,10 +148,9 @@ void LogWatch::read_to_end() {
   }
 }
 
-std::map<std::string, Time> LogWatch::buffered_events(const NodeName& node) const {
+LogBuffering LogWatch::buffering_of(const NodeName& node) const {
   const auto log = logs_.find(node);
-  return log == logs_.end() ? std::map<std::string, Time>()
-                            : log->second.buffering.buffered_events();
+  return log == logs_.end() ? LogBuffering() : log->second.buffering;
 }
 
 // Returns whether more may be waiting.
@@ -214,10 +213,12 @@ void LogWatch::take_whole_line(const NodeName& node, const std::string& line) {
   has_lines_ = has_lines_ || !line.starts_with(agent_prefix);
   if (line_) line_(node, line);
   if (!tell_) return;
+  const auto log = logs_.find(node);  // a stored log has none
+  if (log != logs_.end()) log->second.buffering.note_line(line.empty());
   for (const auto& [name, expression] : events_) {
     LogExpression::Search search = expression.search(line);
     if (search.fields) {
-      if (logs_.contains(node)) logs_.at(node).buffering.note_event(name);
+      if (log != logs_.end()) log->second.buffering.note_event(name);
       tell_({node, name, std::move(*search.fields)});
     }
     if (search.gave_up && unread_) {

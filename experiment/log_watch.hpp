@@ -72,8 +72,7 @@ class LogWatch final : public RunObserver {
   }
   // Whether a log has ever grown faster than it was read.
   bool has_fallen_behind() const { return has_fallen_behind_; }
-  // The events that the node seems to buffer, as LogBuffering returns them.
-  std::map<std::string, Time> buffered_events(const NodeName& node) const;
+  LogBuffering buffering_of(const NodeName& node) const;
   // Whether logs were read, and no node has logged a line of its own.
   bool are_logs_empty() const { return !logs_.empty() && !has_lines_; }
 

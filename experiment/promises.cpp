@@ -8,6 +8,7 @@
 
 #include "checkers/invariants/durability.hpp"
 #include "checkers/promises.hpp"
+#include "checkers/strings.hpp"
 #include "checkers/transactions/isolation.hpp"
 #include "experiment/targets.hpp"
 #include "harness/backend_traits.hpp"
@@ -24,6 +25,7 @@ constexpr std::chrono::milliseconds shortest_progress{6'000};
 constexpr const char* progress_guarantee = "progress";
 
 constexpr int max_clients_to_order = 20;
+constexpr std::chrono::seconds min_convergence{2};  // the default wait before the final reads
 
 std::chrono::milliseconds length_of(const TimePromise& promise,
                                     const std::map<std::string, Value>& options) {
@@ -239,8 +241,10 @@ std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& man
   const bool suits_any_object =
       promise_implies(plan.promise, *model) || unpromised({"linearizable"}, models).empty();
   const auto cannot_test_it = [&](const std::string& workload) {
-    return is_of_application(workload) ||
-           (!suits_any_object && (workload == "set" || workload == "counter"));
+    constexpr std::string_view without_order[] = {"unique_ids", "echo", "word_count", "cart"};
+    constexpr std::string_view only_linearizable[] = {"set", "counter", "delete"};
+    return is_of_application(workload) || strings::is_among(workload, without_order) ||
+           (!suits_any_object && strings::is_among(workload, only_linearizable));
   };
   if (!std::ranges::all_of(manifest.workloads, cannot_test_it)) return "";
   return fmt::format("`consistency` was not checked: no workload of this manifest tests {}",
@@ -248,10 +252,22 @@ std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& man
 }
 
 std::string unchecked_convergence(const RunPlan& plan, const TargetManifest& manifest) {
-  if (plan.convergence.count() == 0 || !plan.has_own_manifest() ||
-      !std::ranges::all_of(manifest.workloads, is_of_application)) {
-    return "";
+  if (plan.convergence.count() == 0 || !plan.has_own_manifest()) return "";
+  constexpr std::string_view wait_for_quiet[] = {"set", "counter", "delete"};
+  if (plan.convergence < min_convergence && !plan.workload_options.has("quiet_ms") &&
+      strings::is_among(plan.workload, wait_for_quiet) && !traits_of(plan.backend).is_simulated) {
+    return fmt::format("`convergence.within` was checked as {} s, which is the minimum",
+                       min_convergence.count());
   }
+  const auto lacks_final_state = [](const std::string& workload) {
+    constexpr std::string_view names[] = {"unique_ids", "echo",      "word_count", "lock",
+                                          "fencing",    "long_fork", "append",     "txn",
+                                          "predicate",  "watch"};
+    return is_of_application(workload) || strings::is_among(workload, names);
+  };
+  if (!std::ranges::all_of(manifest.workloads, lacks_final_state)) return "";
+  if (!is_of_application(plan.workload))
+    return "[convergence] was not checked: no workload of this manifest waits for nodes to agree";
   return fmt::format("[convergence] was not checked: the deadline of workload {} is `workload.{}`",
                      plan.workload, plan.workload == "cache" ? "max_stale_ms" : "within_ms");
 }

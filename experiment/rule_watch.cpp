@@ -16,6 +16,7 @@
 #include "experiment/targets.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "workloads/lua/named_script.hpp"
 
@@ -66,6 +67,13 @@ std::string why_skipped(const std::string& rule, const TargetManifest& manifest)
 RuleJudge::Context hearing_of(const TargetManifest& manifest, const RunPlan& plan, bool is_live) {
   RuleJudge::Context hearing;
   hearing.nodes = static_cast<std::size_t>(plan.nodes);
+  for (const Service& service : manifest.services) {
+    const std::vector<NodeName> replicas = replica_names(service);
+    const bool may_vote = service.recipe.empty() && !is_background_worker(manifest, service);
+    if (replicas.size() == 1 && !may_vote) ++hearing.helpers;
+    if (replicas.size() == 1) continue;
+    for (const NodeName& replica : replicas) hearing.services[replica] = service.name;
+  }
   hearing.is_ordered = !is_live;
   if (is_live) hearing.max_delay = play;  // else nothing is heard late
   for (const auto& [event, expression] : manifest.events) {
@@ -128,6 +136,14 @@ std::vector<Rule> read_rules(const TargetManifest& manifest, const RunPlan& plan
                     std::back_inserter(rules));
   refuse_misspelled_events(manifest, rules);
   return rules;
+}
+
+void unbuffer_logs(const std::vector<Rule>& rules, TargetManifest& manifest) {
+  const auto is_never = [](const Rule& rule) { return rule.form == Rule::Form::never; };
+  if (manifest.events.empty() || rules.empty() || !std::ranges::all_of(rules, is_never)) return;
+  manifest.environment.try_emplace("PYTHONUNBUFFERED", "1");
+  for (Service& service : manifest.services)
+    service.node.environment.try_emplace("PYTHONUNBUFFERED", "1");
 }
 
 std::vector<std::string> events_of(const std::vector<Rule>& rules) {

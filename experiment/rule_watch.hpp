@@ -25,6 +25,11 @@ std::vector<Rule> read_rules(const TargetManifest& manifest, const RunPlan& plan
 // relative to the file of `place`.
 std::vector<Rule> read_rules(const std::string& texts, const SourcePlace& place);
 
+// A `never` rule would not see a line that stays in a buffer, so this has Python write its output
+// at once. It does so only if all rules are such, since threads then write to the same line more
+// often.
+void unbuffer_logs(const std::vector<Rule>& rules, TargetManifest& manifest);
+
 // Returns the names of all events that the rules refer to.
 std::vector<std::string> events_of(const std::vector<Rule>& rules);
 

@@ -11,8 +11,11 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/strings.hpp"
+#include "harness/client.hpp"
 #include "harness/errors.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/node/message.hpp"
+#include "harness/run/operation_errors.hpp"
 #include "harness/run/service.hpp"
 #include "nemesis/partition.hpp"
 
@@ -185,6 +188,28 @@ bool is_excused(const Operation& operation, const RunRecord& record) {
   });
 }
 
+// Such as a compare-and-set that met another value, which is as good an answer as a success.
+bool is_declined(const Operation& operation) {
+  const std::string error = operation.error.value_or("");
+  const auto is = [&](ErrorCode code) {
+    return error_prefix(error) == error_name(static_cast<std::int64_t>(code));
+  };
+  return operation.outcome == Outcome::fail &&
+         (is(ErrorCode::precondition_failed) || is(ErrorCode::key_does_not_exist) ||
+          is(ErrorCode::key_already_exists));
+}
+
+// Whether no system could have met this limit on the rate, since clients sent too few requests.
+bool exceeds_load(const ServiceLimit& limit, std::span<const Operation> operations,
+                  const RunRecord& record) {
+  if (limit.figure != ServiceLimit::Figure::rate || limit.is_below || record.plan.rate <= 0)
+    return false;
+  const std::size_t all = measure(ServiceLimit(), operations, *record.main_ended).requests;
+  const std::size_t of_kind = measure(limit, operations, *record.main_ended).requests;
+  return of_kind > 0 && limit.amount * static_cast<double>(all) >=
+                            static_cast<double>(record.plan.rate) * static_cast<double>(of_kind);
+}
+
 constexpr std::int64_t max_lost_percent = 20;
 
 }  // namespace
@@ -219,6 +244,13 @@ Verdict check_service_limits(const std::vector<ServiceLimit>& limits,
     verdict.procedure +=
         fmt::format("{}{}: {}", verdict.procedure.empty() ? "" : "; ", limit.words, words);
     if (limit.is_below ? *figure < limit.amount : *figure > limit.amount) continue;
+    if (exceeds_load(limit, operations, record)) {
+      verdict.validity = worst(verdict.validity, Validity::unknown);
+      verdict.reasons.push_back(fmt::format(
+          "{} cannot be met, since clients send only {} requests a second in all; raise --rate",
+          limit.words, record.plan.rate));
+      continue;
+    }
     verdict.validity = Validity::invalid;
     verdict.reasons.push_back(
         fmt::format("{} was not met: the measured value is {}", limit.words, words));
@@ -242,8 +274,10 @@ Verdict check_availability(const JudgedRun& run, double asked) {
   Verdict verdict{std::string(checks::availability), Validity::valid, "", {}, {}, {}};
   std::size_t answered = 0, excused = 0;
   BrokenProperties::Finding worst{"unavailable", "", {}, {}};
+  // For a program without a manifest, only successes count, as in Maelstrom.
+  const bool counts_declined = run.record.plan.has_own_manifest();
   for (const Operation& operation : run.history.operations()) {
-    if (operation.outcome == Outcome::ok) {
+    if (operation.outcome == Outcome::ok || (counts_declined && is_declined(operation))) {
       ++answered;
     } else if (is_excused(operation, run.record)) {
       ++excused;

@@ -155,6 +155,7 @@ StatusChecker::StatusChecker(const TargetManifest& manifest)
       ignores_entry_terms_(without_entry_terms(manifest.status.term_log) ==
                            manifest.status.term_log) {
   if (leader_ && !leader_->has_group()) leader_.reset();
+  demands_leaders_ = manifest.demands_one_leader_per_term;
   const bool has_groups = manifest.leader_log.find("(?<group>") != std::string::npos;
   if (leader_ && manifest.status.infers_terms && !has_groups && manifest.processes.size() < 2) {
     role_change_.emplace(role_change_pattern());
@@ -461,10 +462,13 @@ void StatusChecker::note_in(RunRecord& record) const {
     record.warnings.push_back(fmt::format(
         "the term of {} fell to 0, which was taken for a restart within its process", node));
   }
-  if (record.ready && leader_ && !has_leader_line_) {
+  const bool lacks_leaders = leader_ && !has_leader_line_;
+  if (record.ready && lacks_leaders && !demands_leaders_) {
     record.warnings.emplace_back("leaders were not checked: no line matched `roles.leader_log`");
   }
-  if (!record.ready || !(term_ || vote_ || state_ || has_query_ || !about_peer.empty())) return;
+  if (!record.ready || !(term_ || vote_ || state_ || has_query_ || !about_peer.empty() ||
+                         (lacks_leaders && demands_leaders_)))
+    return;
   const std::optional<StatusRecord> of_others = std::exchange(record.status, counts_);
   std::vector<std::string>& not_checked = record.status->not_checked;
   if (of_others) std::ranges::copy(of_others->not_checked, std::back_inserter(not_checked));
@@ -483,13 +487,17 @@ void StatusChecker::note_in(RunRecord& record) const {
         "one is {}",
         value_words(states_.begin()->second.value)));
   }
+  if (lacks_leaders && demands_leaders_)
+    not_checked.emplace_back("no line matched `roles.leader_log`");
   if (term_ && !has_term_line_) not_checked.emplace_back("no line matched `roles.term_log`");
   if (state_ && !has_state_line_) not_checked.emplace_back("no line matched `roles.state_log`");
   if (has_query_ && !has_query_result_) {
     not_checked.emplace_back("`roles.status` never returned a term or a hash");
   }
-  // A run may well pass without a vote, or without two reports of one index.
-  if (vote_ && !has_vote_line_) {
+  // A quiet run may well pass without a vote, or without two reports of one index.
+  if (vote_ && !has_vote_line_ && record.nodes.size() > 1 && !record.faults.empty()) {
+    not_checked.emplace_back("no line matched `roles.vote_log`");
+  } else if (vote_ && !has_vote_line_) {
     record.warnings.emplace_back("votes were not checked: no line matched `roles.vote_log`");
   }
   if (states_.empty() && has_hash_without_index_) {

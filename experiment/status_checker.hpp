@@ -131,6 +131,7 @@ class StatusChecker {
   void note_number(std::int64_t number, const Report& report);
 
   std::optional<LogExpression> leader_, term_, vote_, state_, role_change_;
+  bool demands_leaders_ = false;
   bool has_query_;
   bool have_states_never_agreed_ = false;  // in the first few comparisons
   bool ignores_entry_terms_;               // unless `term_log` names one

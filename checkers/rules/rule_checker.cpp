@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "checkers/history/numbers/number.hpp"
@@ -109,6 +110,10 @@ void RuleJudge::take(const NodeEvent& event, const RuleUse& concerned) {
   if (followed.is_broken) return;
   if (concerned.is_subject) ++followed.events;
   if (concerned.is_other) ++followed.others_heard;
+  if (concerned.is_other && !context_.services.empty()) {
+    const auto service = context_.services.find(event.node);
+    followed.other_services.insert(service == context_.services.end() ? "" : service->second);
+  }
   if (followed.script) return call_script(followed, &event, event.at);
   if (followed.rule.form == Rule::Form::never) {
     const bool has_fields = event.fields.is_map() && !event.fields.as_map().empty();
@@ -150,7 +155,8 @@ void RuleJudge::check_after(RuleState& followed, const NodeEvent& event) {
   Occurrence said{rule.list.empty() ? Value() : *event.fields.find(rule.list), event.node,
                   event.at};
   const auto heard = followed.others.find(found_);
-  if (heard != followed.others.end() && missing_quorum(rule, said, heard->second).empty()) return;
+  if (heard != followed.others.end() && missing_quorum(followed, said, heard->second).empty())
+    return;
   // Live it may have come in time, and what a node says in one moment has no order that counts.
   const bool is_known_soon = context_.is_ordered && followed.others_heard > 0;
   (is_known_soon ? followed.just_now : followed.at_end)
@@ -256,8 +262,9 @@ void RuleJudge::call_script(RuleState& followed, const NodeEvent* event, Time en
 }
 
 // Empty where enough of them were heard.
-std::string RuleJudge::missing_quorum(const Rule& rule, const Occurrence& event,
+std::string RuleJudge::missing_quorum(const RuleState& followed, const Occurrence& event,
                                       const std::set<std::string>& heard) const {
+  const Rule& rule = followed.rule;
   if (rule.quorum == Rule::Quorum::listed) {
     for (const Value& name : event.value.as_list()) {
       if (name.is_string() && heard.contains(name.as_string())) continue;
@@ -266,11 +273,17 @@ std::string RuleJudge::missing_quorum(const Rule& rule, const Occurrence& event,
     return "";
   }
   const std::size_t others = heard.size() - heard.count(event.node);
-  const std::size_t half = (context_.nodes - std::min(absent_.size(), context_.nodes)) / 2;
+  // If only the replicas of one service log the event, the other nodes have no vote.
+  const std::set<std::string>& services = followed.other_services;
+  const std::size_t voters = services.size() != 1 || services.contains("")
+                                 ? context_.nodes - std::min(context_.nodes, context_.helpers)
+                                 : static_cast<std::size_t>(std::ranges::count(
+                                       context_.services | std::views::values, *services.begin()));
+  const std::size_t half = (voters - std::min(absent_.size(), voters)) / 2;
   switch (rule.quorum) {
     case Rule::Quorum::majority:
       if (heard.size() > half) return "";
-      return fmt::format("{} of {} should have", half + 1, context_.nodes);
+      return fmt::format("{} of {} should have", half + 1, voters);
     case Rule::Quorum::half_of_others:
       if (others >= half) return "";
       return fmt::format("{} of the others should have", half);
@@ -283,7 +296,7 @@ void RuleJudge::check_prerequisites(RuleState& followed, const PendingEvent& wai
   const Rule& rule = followed.rule;
   const auto known = followed.others.find(waiting.keys);
   const auto heard = known == followed.others.end() ? std::set<std::string>() : known->second;
-  const std::string missing = missing_quorum(rule, waiting.event, heard);
+  const std::string missing = missing_quorum(followed, waiting.event, heard);
   if (missing.empty()) return;
   std::string what =
       fmt::format("{} at {} ({}), when {} had logged {}{}",
@@ -295,7 +308,7 @@ void RuleJudge::check_prerequisites(RuleState& followed, const PendingEvent& wai
   std::set<std::string> possible = incomplete_logs(followed);
   possible.merge(buffering_nodes(followed, waiting.event));
   possible.insert(heard.begin(), heard.end());
-  if (missing_quorum(rule, waiting.event, possible).empty()) {
+  if (missing_quorum(followed, waiting.event, possible).empty()) {
     return report_absence(followed, waiting.event, std::move(what));
   }
   report(followed, waiting.event.node, waiting.event.at, std::move(what));
@@ -538,10 +551,9 @@ std::set<std::string> RuleJudge::buffering_nodes(const RuleState& followed,
 void RuleJudge::report_absence(RuleState& followed, const Occurrence& event, std::string what) {
   if (const auto buffering = buffering_nodes(followed, event); !buffering.empty()) {
     if (!followed.excused.empty()) return;
-    followed.excused = fmt::format(
-        "{}; but the log of {} arrived in blocks, so have it flush each line, as "
-        "PYTHONUNBUFFERED=1 or `stdbuf -oL` do",
-        what, fmt::join(buffering, " and "));
+    followed.excused =
+        fmt::format("{}; but the log of {} arrived in blocks, so have it flush each line", what,
+                    fmt::join(buffering, " and "));
     return;
   }
   const std::set<std::string> nodes = incomplete_logs(followed);

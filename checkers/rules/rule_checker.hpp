@@ -55,6 +55,9 @@ class RuleJudge {
     bool has_timestamps = true;  // if false, the times of events are line numbers
     // For each event that a log pattern extracts, where that pattern is defined: "target.toml:12".
     std::map<std::string, std::string> patterns = {};
+    // The service of each node that is one of several replicas.
+    std::map<std::string, std::string> services = {};
+    std::size_t helpers = 0;  // single databases and workers, which are not part of a majority
   };
   RuleJudge(std::vector<Rule> rules, const Context& hearing);
 
@@ -144,6 +147,7 @@ class RuleJudge {
   // A rule and the state of its check.
   struct RuleState {
     Rule rule;
+    std::set<std::string> other_services;  // that logged Rule::others; "" for a node without one
     std::uint64_t events = 0, others_heard = 0, judged = 0;
     ByKeys<Occurrence> said;
     ByKeys<std::set<std::string>> others;  // the nodes that logged one of Rule::others
@@ -215,7 +219,7 @@ class RuleJudge {
   // records `what` as a reason why the rule is unchecked instead.
   void report_absence(RuleState& followed, const Occurrence& event, std::string what);
   // Describes the quorum that an `after` rule lacks; empty if the nodes in `heard` suffice.
-  std::string missing_quorum(const Rule& rule, const Occurrence& event,
+  std::string missing_quorum(const RuleState& followed, const Occurrence& event,
                              const std::set<std::string>& heard) const;
   // Reports a violation of an `after` rule if too few nodes logged the event that must precede
   // `waiting`. If incomplete logs could explain that, the rule counts as unchecked instead.

@@ -10,6 +10,7 @@
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "harness/plan/process_prefixes.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "harness/store.hpp"
@@ -212,6 +213,7 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
     throw root.table("invariants")
         .options.error("", "[invariants] needs [services]", "make the database a service");
   }
+  allow_process_prefixes(manifest);
   return manifest;
 }
 

@@ -171,6 +171,7 @@ struct TargetManifest {
   std::string leader_log;                    // a regular expression, whose first group is the term
   std::vector<std::string> leader_command;
   bool has_one_leader_per_term = true;
+  bool demands_one_leader_per_term = false;  // the manifest says so itself
   StatusSources status;
   FailurePolicy failures;
   CatchUpSource catch_up;

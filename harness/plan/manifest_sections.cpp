@@ -319,7 +319,8 @@ void read_life(const TomlTable& root, TargetManifest& manifest) {
   manifest.leader_event = roles.text("leader", "");
   manifest.leader_log = read_regex_option(roles, "leader_log");
   manifest.leader_command = read_command(roles, "leader_command", manifest);
-  if (roles.boolean("one_leader_per_term", false) && manifest.leader_event.empty() &&
+  manifest.demands_one_leader_per_term = roles.boolean("one_leader_per_term", false);
+  if (manifest.demands_one_leader_per_term && manifest.leader_event.empty() &&
       manifest.leader_command.empty() &&
       (manifest.leader_log.empty() || !LogExpression(manifest.leader_log).has_group())) {
     throw roles.error("one_leader_per_term", "nothing says in which term a node leads",

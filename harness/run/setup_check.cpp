@@ -509,6 +509,10 @@ void SetupCheck::conclude(RunRecord& record) {
     }
     if (never_worked || never_starts) reject_worker(worker);
   }
+  if (!error_ && began_ && !first_success_ && client_.has("command")) {
+    record.warnings.emplace_back(
+        "no request succeeded; check that the client program flushes each response");
+  }
   if (error_ || !awaits_read_back()) return;
   for (const Worker& worker : workers_) {
     if (worker.logged_error.empty()) continue;

@@ -164,6 +164,8 @@ class ProgramConversation final : public ProtocolSession {
         const Value answer = body_of(*told);
         silences_ = 0;
         has_answered_ = first_steps_->have_answered = true;
+        if (answer.find("in_reply_to") == nullptr && answer.string_or("type", "").ends_with("_ok"))
+          throw ProtocolError("the client program's response lacks `in_reply_to`");
         if (answer.integer_or("in_reply_to", -1) != last_id_) continue;
         const Value& server = answer.field_or_nil("served_by");
         if (server.is_string()) set_server(server.as_string());

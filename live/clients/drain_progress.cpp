@@ -10,6 +10,7 @@
 #include "checkers/strings.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "live/clients/filtered_tables.hpp"
+#include "live/clients/sql_parameters.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -53,7 +54,7 @@ std::string without_limit(const std::string& sql) {
 bool hides_backlog(const std::string& sql, const Value::List& rows) {
   static const LogExpression merges_rows(R"(\b(distinct|group|having|fetch)\b)");
   const std::string text = strings::lower_case(sql);
-  const bool selects_from_nothing = text.find("where") < text.find("from");
+  const bool selects_from_nothing = find_keyword(text, "where") < find_keyword(text, "from");
   // An ID or a count would have digits.
   const auto is_flag = [](const Value& field) {
     return field == Value(1) || field.to_string().find_first_of("0123456789") == std::string::npos;

@@ -148,12 +148,17 @@ bool mentions_duplicate(const std::string& text) {
   std::string lower = strings::lower_case(text);
   if (strings::contains_any(lower, {"try again", "retry later", "please retry"})) return false;
   // These phrases do not say that an earlier request has taken effect.
-  for (const char* other :
-       {"already closed", "already been closed", "already in progress", "already in use",
-        "already locked", "already held", "already acquired", "already being", "already running",
-        "already aborted", "already rolled back", "clients already", "not exists",
-        "no longer exists"}) {
+  for (const char* other : {"clients already", "not exists", "no longer exists"})
     lower = strings::replace_all(lower, other, "");
+  const auto is_about_a_resource = [](std::string_view rest) {
+    return strings::contains_any(
+        rest.substr(0, rest.find_first_of("\",.;:(")),
+        {"closed",  "in progress", "in use",    "locked",   "held",       "acquired", "being",
+         "running", "abort",       "rolled",    "cancel",   "released",   "expired",  "timed out",
+         "shut",    "connected",   "destroyed", "disposed", "terminated", "stopped",  "failed"});
+  };
+  for (std::size_t at = 0; (at = lower.find("already", at)) != lower.npos; ++at) {
+    if (is_about_a_resource(std::string_view(lower).substr(at))) lower[at] = ' ';
   }
   for (const char* word : {"duplicate", "already", "exists"}) {
     for (std::size_t at = lower.find(word); at != lower.npos; at = lower.find(word, at + 1)) {

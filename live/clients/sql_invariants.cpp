@@ -130,7 +130,7 @@ std::string_view last_column(std::string_view columns) {
 bool grades_every_row(const std::string& sql, const Value& row) {
   static const LogExpression filter(R"(\b(where|having|join|except|intersect)\b)");
   const std::string text = strings::lower_case(sql);
-  const std::string columns = text.substr(0, text.find("from"));
+  const std::string columns = text.substr(0, find_keyword(text, "from"));
   return !row.as_list().empty() && row.as_list().back().kind() == Value::Kind::boolean &&
          strings::contains_any(last_column(columns), {"=", "<", " > ", ")>"}) &&
          (!filter.matches_line(text) ||

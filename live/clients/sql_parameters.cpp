@@ -122,6 +122,12 @@ std::vector<std::string_view> sql_tokens(std::string_view sql, SqlDialect dialec
   return tokens;
 }
 
+std::size_t find_keyword(std::string_view sql, std::string_view word) {
+  const std::vector<std::string_view> tokens = sql_tokens(sql, SqlDialect::postgres);
+  const auto found = std::ranges::find(tokens, word);
+  return found == tokens.end() ? sql.npos : static_cast<std::size_t>(found->data() - sql.data());
+}
+
 std::vector<std::string> split_statements(std::string_view sql, SqlDialect dialect) {
   std::vector<std::string> statements(1);
   for (const std::string_view token : sql_tokens(sql, dialect)) {

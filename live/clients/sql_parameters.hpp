@@ -32,6 +32,9 @@ std::string bind_parameters(std::string_view sql, const Value::List& parameters,
 // comment.
 std::vector<std::string_view> sql_tokens(std::string_view sql, SqlDialect dialect);
 
+// Returns where the word first stands by itself, outside of strings and comments, or npos.
+std::size_t find_keyword(std::string_view sql, std::string_view word);
+
 // Returns the statements in lower case, with one space for each run of blanks and comments.
 std::vector<std::string> split_statements(std::string_view sql, SqlDialect dialect);
 

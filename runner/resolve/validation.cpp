@@ -94,7 +94,7 @@ void understand(Experiment& experiment) {
   refuse_node_count(plan, manifest);
   live::expect_allowed_units(plan, manifest.units);
   target_options(plan, manifest);
-  read_rules(manifest, plan);
+  unbuffer_logs(read_rules(manifest, plan), experiment.manifest);
   live::read_clients(manifest, plan);
   const auto cannot = [&plan](Capability capability) {
     return backend_cannot(plan.backend, capability);

@@ -38,6 +38,12 @@ TEST(ErrorBodies, a_row_that_is_not_applied_has_failed_only_beside_applied_ones)
             R"([{"applied":true,"n":1}])");
 }
 
+TEST(ErrorBodies, what_has_already_happened_to_a_resource_is_no_duplicate) {
+  EXPECT_FALSE(mentions_duplicate("transaction has already been committed or rolled back"));
+  EXPECT_FALSE(mentions_duplicate("the client was already released to the pool"));
+  EXPECT_TRUE(mentions_duplicate(R"({"error":"already charged","status":"failed"})"));
+}
+
 TEST(ErrorBodies, a_failed_attempt_may_be_on_another_page) {
   std::vector<Value::List> pages = {{1, 2}, {1, 2, 3}};
   Value::List ids = {10, 11, 12, 13, 14};

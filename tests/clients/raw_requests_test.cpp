@@ -33,6 +33,11 @@ TEST(SqlParameters, quotes_and_comments_hide_parameters_and_semicolons) {
   EXPECT_EQ(split_statements("'\\';b", SqlDialect::postgres).size(), 2);
 }
 
+TEST(SqlParameters, a_keyword_is_not_part_of_a_name_or_a_string) {
+  EXPECT_EQ(find_keyword("select from_id, 'from' from t", "from"), 23);
+  EXPECT_EQ(find_keyword("select somewhere", "where"), std::string::npos);
+}
+
 TEST(RawRequests, paths_and_queries_are_encoded) {
   const auto request = [](const char* json) { return raw_http_request(parse_json(json), {}); };
   EXPECT_EQ(request(R"({"path":["a/b",7],"query":{"q":"x&y"}})").target, "/a%2Fb/7?q=x%26y");

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <optional>
+#include <string_view>
 #include <vector>
 
 namespace faultrig {
@@ -36,6 +37,21 @@ TEST(LogBuffering, a_log_that_grows_by_lines_is_not_buffered) {
   EXPECT_EQ(buffered_since({100, 0, 900, 300, 5000, 200}), std::nullopt);
   EXPECT_EQ(buffered_since({900, 0, 0, 0, 0, 0, 0}), std::nullopt);
   EXPECT_EQ(buffered_since({0, 0, 100, 0}), std::nullopt);
+}
+
+TEST(LogBuffering, an_occasional_empty_line_after_an_event_suggests_a_shared_line) {
+  const auto has_merged_lines = [](std::string_view lines) {
+    LogBuffering log;
+    for (const char line : lines) {
+      log.note_line(line == ' ');
+      if (line == 'e') log.note_event("begun");
+    }
+    return log.has_merged_lines();
+  };
+  EXPECT_TRUE(has_merged_lines("eeee eee"));
+  EXPECT_TRUE(has_merged_lines("eeeex eee"));
+  EXPECT_FALSE(has_merged_lines(" eeeexxx eee"));
+  EXPECT_FALSE(has_merged_lines("e e e e "));
 }
 
 }  // namespace

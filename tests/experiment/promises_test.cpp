@@ -97,6 +97,11 @@ TEST(Promises, a_declaration_that_no_workload_tests_gets_a_warning) {
                        "consistency = ['linearizable']"));
   EXPECT_TRUE(is_named("exactly_once", "convergence.within = '5s'"));
   EXPECT_FALSE(is_named("set", "convergence.within = '5s'"));
+  EXPECT_TRUE(is_named("set", "convergence.within = '100ms'"));
+  EXPECT_TRUE(is_named("unique_ids", "convergence.within = '5s'"));
+  EXPECT_TRUE(is_named("unique_ids", "consistency = ['linearizable']"));
+  EXPECT_TRUE(is_named("delete", "consistency = ['sequential']"));
+  EXPECT_FALSE(is_named("delete", "consistency = ['linearizable']"));
 }
 
 // Whether a run of this workload can be valid at all.
