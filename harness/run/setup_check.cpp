@@ -143,6 +143,7 @@ std::string general_advice(const std::string& error, const std::string& operatio
            "them, as in \"*.balance\".";
   }
   if (says("from another path")) return "Check that both requests address the same data.";
+  if (says("in_reply_to")) return "Copy the request's `msg_id` into that field of the response.";
   if (says("compressed with")) {
     return "Add `Accept-Encoding = \"identity\"` to `client.headers`, or turn compression off.";
   }

@@ -51,6 +51,13 @@ TEST(ServiceLimits, errors_are_a_share_and_rates_count_successes) {
   EXPECT_EQ(judged("rate > 19").validity, Validity::invalid);
 }
 
+TEST(ServiceLimits, a_rate_that_the_clients_do_not_send_is_unknown) {
+  const std::string offered = std::to_string(RunPlan().rate);
+  EXPECT_EQ(judged("rate > " + offered).validity, Validity::unknown);
+  EXPECT_EQ(judged("read rate > " + std::to_string(RunPlan().rate * 3 / 4)).validity,
+            Validity::unknown);
+}
+
 TEST(ServiceLimits, a_timeout_that_the_node_reports_is_an_error) {
   std::vector<Operation> operations = some_requests();
   for (Operation& operation : operations) {

@@ -244,6 +244,13 @@ TEST(StatusChecker, a_pattern_that_never_matches_is_not_a_pass) {
             Properties{"no line matched `roles.state_log`"});
 }
 
+TEST(StatusChecker, an_explicit_check_of_leaders_needs_a_line) {
+  EXPECT_FALSE(record_after(only_leader_log, {"hello"}).status);
+  const std::string roles = std::string(only_leader_log) + "\none_leader_per_term = true";
+  EXPECT_EQ(record_after(roles, {"hello"}).status.value_or(StatusRecord()).not_checked,
+            Properties{"no line matched `roles.leader_log`"});
+}
+
 TEST(StatusChecker, a_pattern_without_its_groups_is_refused) {
   EXPECT_THROW(manifest_with_roles("term_log = 'term'"), UsageError);
   EXPECT_THROW(manifest_with_roles("leader_log = 'I lead'\none_leader_per_term = true"),

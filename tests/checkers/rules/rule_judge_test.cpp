@@ -82,6 +82,16 @@ TEST(RuleJudge, a_majority_must_have_said_it_before) {
   EXPECT_EQ(broken_by(rule, simulated, {first, second, commit}), "");
 }
 
+TEST(RuleJudge, a_majority_is_one_of_the_replicas_that_log_the_event) {
+  const std::string rule = "committed: after appended by a majority";
+  RuleJudge::Context context{7, false, {}};
+  context.services = {{"kv-1", "kv"}, {"kv-2", "kv"}, {"kv-3", "kv"}};
+  const NodeEvent first = event(1, "kv-1", "appended", {}),
+                  commit = event(3, "api", "committed", {});
+  EXPECT_EQ(broken_by(rule, context, {first, event(2, "kv-2", "appended", {}), commit}), "");
+  EXPECT_TRUE(broken_by(rule, context, {first, commit}).ends_with("2 of 3 should have"));
+}
+
 TEST(RuleJudge, what_a_node_says_in_one_moment_may_stand_in_any_order) {
   const std::string rule = "proposed: after elected with the same node";
   const NodeEvent other = event(1, "n2", "elected", {});

@@ -13,6 +13,8 @@ output = open(1, "w", buffering=-1 if mode == "buffered" else 1)
 def route(*_):
     with lock:
         number = next(ids)
+        if mode == "prints" and number == 50:
+            print("CORRUPT")
         if mode != "silent":
             os.write(2, f"asked {number}\n".encode())
             if mode != "skips" or number != 50:

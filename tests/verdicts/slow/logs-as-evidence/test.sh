@@ -13,5 +13,9 @@ run 2 buffered 'begun: then ended within 100ms with the same id'
 
 run 0 silent 'begun: never'
 expect_output 'had nothing to check, since no node logged a line'
-run 2 correct 'corruption: never'
+run 2 correct 'panicked: never'
 expect_output 'no node is given .trace.'
+
+# Python's own buffer does not hide a forbidden line.
+unset PYTHONUNBUFFERED
+run 1 prints 'corrupt: never'
