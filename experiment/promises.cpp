@@ -217,6 +217,10 @@ void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
   const std::string promise = checks_order_of_transfers(plan, models) || is_strict_object
                                   ? "linearizable"
                                   : order_promised(models);
+  if (plan.workload == "fencing" && plan.has_own_manifest() && promise == "linearizable" &&
+      !plan.workload_options.has("consistency")) {
+    plan.workload_options.set("consistency", promise);
+  }
   const bool judges_order = std::ranges::any_of(workload->promises, is_promise);
   const bool judges_pieces = judges_order && workload->promises.size() > 1;
   const bool is_usual_promised = unpromised(workload->promises, models).empty();

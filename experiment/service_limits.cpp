@@ -199,6 +199,11 @@ bool is_declined(const Operation& operation) {
           is(ErrorCode::key_already_exists));
 }
 
+// It was answered, but the client cannot tell whether it was declined.
+bool is_unclear_cas(const Operation& operation) {
+  return operation.f == "cas" && http_status_in(operation.error.value_or("")) / 100 == 2;
+}
+
 // Whether no system could have met this limit on the rate, since clients sent too few requests.
 bool exceeds_load(const ServiceLimit& limit, std::span<const Operation> operations,
                   const RunRecord& record) {
@@ -279,7 +284,8 @@ Verdict check_availability(const JudgedRun& run, double asked) {
   for (const Operation& operation : run.history.operations()) {
     if (operation.outcome == Outcome::ok || (counts_declined && is_declined(operation))) {
       ++answered;
-    } else if (is_excused(operation, run.record)) {
+    } else if (is_excused(operation, run.record) ||
+               (counts_declined && is_unclear_cas(operation))) {
       ++excused;
     } else if (worst.operations.empty()) {
       worst.operations = {operation};

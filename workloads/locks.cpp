@@ -76,8 +76,13 @@ class IdempotentReleases final : public ForwardingCodec {
   Completion reply(const Invocation& invocation, const Value& body) const override {
     Completion completion = ForwardingCodec::reply(invocation, body);
     const std::string error = completion.error.value_or("");
-    const bool has_changed_nothing = invocation.f == "release" &&
-                                     http_status_in(error) / 100 == 2 &&
+    const int status = http_status_in(error);
+    const bool is_done = status / 100 == 2 && status != 202;
+    const bool has_trouble =
+        strings::contains(strings::lower_case(error), "error") &&
+        !strings::contains_any(strings::lower_case(error),
+                               {"held", "hold", "own", "not locked", "not found"});
+    const bool has_changed_nothing = invocation.f == "release" && is_done && !has_trouble &&
                                      strings::contains_any(error, {"false", ":0", ": 0"});
     return has_changed_nothing ? Completion{Outcome::ok, invocation.value, std::nullopt}
                                : completion;
@@ -103,6 +108,14 @@ GeneratorPtr fencing_load(const std::vector<KindWeight>& kinds, std::int64_t loc
     return std::optional(OperationSpec{kind, kind == "write" ? number : Value(), key});
   };
   return from_state(std::int64_t{1}, step);
+}
+
+StaleReads meaning_of_stale_reads(const RunPlan& plan) {
+  const Options& options = plan.workload_options;
+  if (read_promise(options, Promise::eventual) == Promise::linearizable)
+    return StaleReads::forbidden;
+  return plan.has_own_manifest() && !options.has("consistency") ? StaleReads::suspicious
+                                                                : StaleReads::allowed;
 }
 
 }  // namespace
@@ -179,6 +192,7 @@ WorkloadMaker read_fencing_workload(const RunPlan& plan) {
   const DeclaredOptions options = options_of_workload("fencing", plan.workload_options);
   return [kinds = read_weights(options, {"acquire", "write", "release", "read"}),
           locks = options.integer("locks"), has_final_reads = read_final_reads(options),
+          stale_reads = meaning_of_stale_reads(plan),
           settings = read_workload_settings(plan, {"acquire", "write", "release", "read"})] {
     Workload workload;
     workload.is_hard_to_order = true;
@@ -194,7 +208,7 @@ WorkloadMaker read_fencing_workload(const RunPlan& plan) {
     };
     last.patience = settings.settle;
     if (has_final_reads) workload.final = final_operations(std::move(last));
-    workload.checkers.push_back(make_fencing_checker());
+    workload.checkers.push_back(make_fencing_checker(stale_reads));
     workload.checkers.push_back(
         std::make_unique<ActivityChecker>(std::vector<std::string>{"acquire", "write"}));
     return workload;

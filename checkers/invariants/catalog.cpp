@@ -58,7 +58,10 @@ const std::vector<Entry>& table() {
       {{durability_check, "a client's acknowledged writes are kept: write, read \"final\""},
        [](Promise) { return make_durability_checker(); }},
       {{"fencing", "fencing tokens increase, and stale ones are rejected: acquire, write"},
-       [](Promise) { return make_fencing_checker(); }},
+       [](Promise promise) {
+         return make_fencing_checker(promise == Promise::linearizable ? StaleReads::forbidden
+                                                                      : StaleReads::allowed);
+       }},
       {{"word-count", "word counts match those of a single process: count"},
        [](Promise) { return make_word_count_checker(); }},
       {{"kafka", "no message of a log is lost, skipped, duplicated or moved: send, poll"},

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/invariants/findings.hpp"
+#include "checkers/invariants/latest_begun.hpp"
 
 namespace faultrig {
 namespace {
@@ -14,34 +15,6 @@ namespace {
 struct DeletedTotals {
   std::uint64_t deletions = 0, reads = 0, reads_of_deleted = 0, came_back = 0, unexpected = 0;
   std::uint64_t lost = 0;
-};
-
-// Operations by the end, and the one that began last among those that ended before some instant.
-class LatestBegun {
- public:
-  void add(const Operation* operation) { all_.push_back(operation); }
-  void sort() {
-    std::sort(all_.begin(), all_.end(), [](const Operation* a, const Operation* b) {
-      return a->completed_at < b->completed_at;
-    });
-    const Operation* latest = nullptr;
-    for (const Operation* operation : all_) {
-      if (latest == nullptr || operation->invoked_at > latest->invoked_at) latest = operation;
-      latest_.push_back(latest);
-    }
-  }
-  // nullptr when none had ended by then.
-  const Operation* ended_before(std::int64_t instant) const {
-    const auto end = std::lower_bound(
-        all_.begin(), all_.end(), instant,
-        [](const Operation* operation, std::int64_t at) { return operation->completed_at < at; });
-    return end == all_.begin() ? nullptr
-                               : latest_[static_cast<std::size_t>(end - all_.begin()) - 1];
-  }
-
- private:
-  std::vector<const Operation*> all_;     // ascending by completed_at, once sorted
-  std::vector<const Operation*> latest_;  // of all_ up to the same place
 };
 
 class OneKey {
@@ -140,6 +113,19 @@ class OneKey {
            fmt::format("value {} was deleted by process {}, and {} showed it {}",
                        read.output.to_string(), process_name(*deletion), who_answered(read),
                        how_much_later(read, read.invoke_time - *deletion->complete_time)));
+      return;
+    }
+    const Operation* newer = acknowledged_.ended_before(read.invoked_at);
+    if (options_.linearizable && newer != nullptr && all_ended_before(origins, newer->invoked_at)) {
+      findings_.add("stale", object_.key, [&] {
+        std::vector<Operation> operations = {*newer, read};
+        for (const Operation* write : origins) operations.push_back(*write);
+        return Told(
+            fmt::format("value {} was replaced by {}, and {} showed it {}", read.output.to_string(),
+                        newer->input.to_string(), who_answered(read),
+                        how_much_later(read, read.invoke_time - *newer->complete_time)),
+            std::move(operations));
+      });
       return;
     }
     const Operation* gone = gone_.ended_before(read.invoked_at);

@@ -3,9 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
+#include <optional>
+#include <ranges>
+#include <set>
+#include <string>
+#include <utility>
 
 #include "checkers/invariants/findings.hpp"
+#include "checkers/invariants/latest_begun.hpp"
 
 namespace faultrig {
 namespace {
@@ -76,6 +83,157 @@ void check_reads(const ObjectOperations& object, PropertyFindings& findings) {
   }
 }
 
+// Compares what reads return with the writes that may have taken effect.
+class GuardedValues {
+ public:
+  GuardedValues(const ObjectOperations& object, StaleReads stale_reads, PropertyFindings& findings)
+      : object_(object), stale_reads_(stale_reads), findings_(findings) {
+    std::map<ProcessId, const Operation*> held;  // a write with an unknown outcome has no token
+    for (const Operation* operation : object.operations) {
+      nodes_.insert(operation->node);
+      const bool has_token = operation->outcome == Outcome::ok && operation->output.is_integer();
+      if (has_token && operation->f == "acquire") held[operation->process] = operation;
+      if (operation->f != "write") continue;
+      Write write{operation, std::nullopt};
+      if (has_token) {
+        write.token = operation->output.as_integer();
+        accepted_.add(operation);
+      } else if (held.contains(operation->process)) {
+        write.acquire = held.at(operation->process);
+        write.token = write.acquire->output.as_integer();
+      }
+      are_values_unique_ = writes_.emplace(operation->input, write).second && are_values_unique_ &&
+                           !operation->input.is_nil();
+    }
+    accepted_.sort();
+  }
+
+  void check() {
+    if (!are_values_unique_) return;
+    std::vector<const Operation*> reads;
+    for (const Operation* read : object_.operations) {
+      if (read->f == "read" && read->outcome == Outcome::ok &&
+          accepted_.ended_before(read->invoked_at) != nullptr) {
+        reads.push_back(read);
+      }
+    }
+    std::ranges::copy_if(reads, std::back_inserter(reads_of_writes_), [&](const Operation* read) {
+      return source_of(*read) != nullptr && source_of(*read)->operation->outcome != Outcome::fail;
+    });
+    const auto written = std::ssize(reads_of_writes_);
+    const auto empty =
+        std::ranges::count_if(reads, [](const Operation* read) { return read->output.is_nil(); });
+    // A wrong field may hold a written number by chance.
+    const bool shows_writes = written > 0 && 2 * written >= std::ssize(reads) - empty;
+    const bool is_lossy = stale_reads_ == StaleReads::forbidden && empty == std::ssize(reads);
+    if (shows_writes || is_lossy) {
+      for (const Operation* read : reads) check_read(*read);
+    } else if (stale_reads_ != StaleReads::allowed && reads.size() >= min_reads_to_doubt) {
+      findings_.leave_open(fmt::format(
+          "only {} of {} reads returned a value that was written; either the writes are lost, or "
+          "`client.read` and its answer lead elsewhere",
+          written, reads.size()));
+    }
+  }
+
+ private:
+  static constexpr std::size_t min_reads_to_doubt = 5;
+
+  struct Write {
+    const Operation* operation;
+    std::optional<std::int64_t> token;
+    const Operation* acquire = nullptr;  // gave the token, if the write does not show it
+  };
+
+  const Write* source_of(const Operation& read) const {
+    const auto write = writes_.find(read.output);
+    return write == writes_.end() ? nullptr : &write->second;
+  }
+
+  static bool has_older_token(const Write& write, const Operation* accepted) {
+    return accepted != nullptr && write.token && *write.token < accepted->output.as_integer();
+  }
+
+  void check_read(const Operation& read) {
+    const Write* const source = source_of(read);
+    if (source == nullptr && !read.output.is_nil()) return check_unwritten(read);
+    const Operation& newer = *accepted_.ended_before(read.invoked_at);
+    const Operation* const previous = std::exchange(last_reads_[read.node], &read);
+    if (source == nullptr) return note_stale(read, newer, nullptr, previous);
+    const Operation& write = *source->operation;
+    const Operation* const before = accepted_.ended_before(write.invoked_at);
+    if (write.outcome == Outcome::info && has_older_token(*source, before)) {
+      return findings_.add("late-holder", object_.key, [&] {
+        return Told(fmt::format("after a write with {}, process {} wrote {} with token {}, and "
+                                "process {} read that value",
+                                named(*before), write.process, write.input.to_string(),
+                                source->token.value_or(0), read.process),
+                    std::vector<Operation>{*source->acquire, *before, write, read});
+      });
+    }
+    const bool was_replaced = write.outcome == Outcome::ok && write.completed_at < newer.invoked_at;
+    if (write.outcome != Outcome::fail && (was_replaced || has_older_token(*source, &newer)))
+      note_stale(read, newer, &write, previous);
+  }
+
+  void check_unwritten(const Operation& read) {
+    if (first_unwritten_ == nullptr) first_unwritten_ = &read;
+    if (first_unwritten_->output == read.output) return;
+    findings_.add("unexpected", object_.key, [&] {
+      // Two other reads show that the client does read the written field.
+      std::map<std::int64_t, Operation> cited;
+      for (const Operation* one :
+           {first_unwritten_, &read, reads_of_writes_.at(0), reads_of_writes_.at(1)}) {
+        const Write* const source = source_of(*one);
+        if (source != nullptr) cited.emplace(source->operation->invoked_at, *source->operation);
+        for (const Operation* each : {one, accepted_.ended_before(one->invoked_at)})
+          cited.emplace(each->invoked_at, *each);
+      }
+      const auto operations = cited | std::views::values;
+      return Told(fmt::format("reads returned {} and {}, which no client had written",
+                              first_unwritten_->output.to_string(), read.output.to_string()),
+                  std::vector<Operation>(operations.begin(), operations.end()));
+    });
+  }
+
+  // `previous` is the same node's read before this one.
+  void note_stale(const Operation& read, const Operation& newer, const Operation* source,
+                  const Operation* previous) {
+    const auto words = [&] {
+      return fmt::format("after a write of {} with {}, {} returned {}{}", newer.input.to_string(),
+                         named(newer), who_answered(read), source != nullptr ? "the older " : "",
+                         read.output.to_string());
+    };
+    const bool has_gone_back = previous != nullptr && previous->output == newer.input &&
+                               previous->completed_at < read.invoked_at;
+    if (stale_reads_ == StaleReads::forbidden) {
+      findings_.add("stale", object_.key, [&] {
+        std::vector<Operation> operations = {newer, read};
+        if (source != nullptr) operations.push_back(*source);
+        if (source != nullptr && source_of(read)->acquire != nullptr)
+          operations.push_back(*source_of(read)->acquire);
+        return Told(words(), std::move(operations));
+      });
+    } else if (stale_reads_ == StaleReads::suspicious && (nodes_.size() == 1 || has_gone_back) &&
+               !std::exchange(has_doubt_, true)) {
+      findings_.leave_open(words() +
+                           ", so that write may be lost; set `workload.consistency` to "
+                           "\"linearizable\" if reads are never stale, or else to \"eventual\"");
+    }
+  }
+
+  const ObjectOperations& object_;
+  StaleReads stale_reads_;
+  PropertyFindings& findings_;
+  std::map<Value, Write> writes_;  // by value
+  bool are_values_unique_ = true, has_doubt_ = false;
+  LatestBegun accepted_;
+  std::set<std::string> nodes_;
+  std::map<std::string, const Operation*> last_reads_;  // by node
+  const Operation* first_unwritten_ = nullptr;
+  std::vector<const Operation*> reads_of_writes_;
+};
+
 void check_lock(const ObjectOperations& object, PropertyFindings& findings, FencingTotals& totals) {
   std::vector<const Operation*> acquires, writes;
   std::map<std::int64_t, const Operation*> owners;
@@ -113,24 +271,32 @@ void check_lock(const ObjectOperations& object, PropertyFindings& findings, Fenc
 
 class FencingChecker final : public Checker {
  public:
+  explicit FencingChecker(StaleReads stale_reads) : stale_reads_(stale_reads) {}
   std::string name() const override { return "fencing"; }
 
   Verdict check(const History& history, const CheckBudget&) const override {
     PropertyFindings findings;
-    findings.stand_alone_for(name());
+    findings.stand_alone_for(stale_reads_ == StaleReads::forbidden ? "fencing promise=linearizable"
+                                                                   : name());
     FencingTotals totals;
     for (const ObjectOperations& object : objects_of(history)) {
       check_lock(object, findings, totals);
+      GuardedValues(object, stale_reads_, findings).check();
     }
     if (totals.acquires == 0) findings.leave_open("no acquire was given a token");
     return std::move(findings).verdict(name(), "lock by lock",
                                        {{"acquires", std::to_string(totals.acquires)},
                                         {"guarded writes", std::to_string(totals.writes)}});
   }
+
+ private:
+  StaleReads stale_reads_;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> make_fencing_checker() { return std::make_unique<FencingChecker>(); }
+std::unique_ptr<Checker> make_fencing_checker(StaleReads stale_reads) {
+  return std::make_unique<FencingChecker>(stale_reads);
+}
 
 }  // namespace faultrig

@@ -6,17 +6,27 @@
 // value; release. For each lock:
 //   token-went-back   an acquire got no larger token than one that had ended before it began
 //   duplicated        two acquires got the same token
-//   late-holder       a write was accepted after one with a newer token
+//   late-holder       a write was accepted, or its value was read, after one with a newer token
 //   refused-write     a read returned a value that only rejected writes had
+//   unexpected        reads returned two values that no client wrote; one may be the first state
+//   stale             a read missed an accepted write, if reads must be linearizable
 // Source: Kleppmann, "How to do distributed locking" (2016). Cost: O(n log n).
 #pragma once
 
+#include <cstdint>
 #include <memory>
 
 #include "checkers/checker.hpp"
 
 namespace faultrig {
 
-std::unique_ptr<Checker> make_fencing_checker();
+// What a read that misses an accepted write means. The resource may have replicas or a cache.
+enum class StaleReads : std::uint8_t {
+  allowed,
+  suspicious,  // the verdict is unknown if replicas do not explain it, or if reads show no writes
+  forbidden,
+};
+
+std::unique_ptr<Checker> make_fencing_checker(StaleReads stale_reads = StaleReads::allowed);
 
 }  // namespace faultrig

@@ -204,6 +204,17 @@ Value with_numbers(const Value& value) {
 HttpRequest raw_http_request(const Value& body, HttpRequest common) {
   HttpRequest request = std::move(common);
   const Value* const json = body.find("json");
+  const Value& text_body = body.field_or_nil("body");
+  if (json == nullptr && (text_body.is_map() || text_body.is_list()))
+    throw std::invalid_argument("`body` must be a string; send a table as `json`");
+  if (json == nullptr && text_body.is_nil() && body.is_map()) {
+    // A script may keep notes of its own in a request, so only a near miss is refused.
+    for (const auto& [name, value] : body.as_map()) {
+      if (value.is_map() && !nearest_word(name, {"json"}).empty())
+        throw std::invalid_argument(
+            fmt::format("`{}` is not sent; did you mean `json`?", printable(name)));
+    }
+  }
   request.body = json != nullptr ? json->to_string() : body.string_or("body", "");
   request.method = body.string_or("method", request.body.empty() ? "GET" : "POST");
   if (!is_http_token(request.method)) throw std::invalid_argument("`method` is not valid");

@@ -7,8 +7,15 @@ namespace faultrig {
 inline constexpr const char* lua_workload_prelude = R"lua(
 local seed = math.randomseed
 local accusations, doubts, figures, faults = {}, {}, {}, {}
+local is_checking = false
+
+-- Requests are made in another Lua state, whose reports nobody would read.
+local function expect_checking(name)
+  if not is_checking then error(name .. " works only in check_history", 3) end
+end
 
 function report_violation(name, words, ...)
+  expect_checking("report_violation")
   local numbers, are_operations = {}, select("#", ...) > 0
   for place, operation in ipairs({...}) do
     numbers[place] = type(operation) == "table" and math.type(operation.number) and operation.number
@@ -21,6 +28,7 @@ function report_violation(name, words, ...)
 end
 
 function report_unknown(words)
+  expect_checking("report_unknown")
   doubts[#doubts + 1] = tostring(words)
 end
 
@@ -98,10 +106,30 @@ end
 
 accuse, doubt, struck = report_violation, report_unknown, find_fault  -- their old names
 
+-- `judge` is the old name of `check_history`. If a script has both, either may be a helper.
+local function calls_check_history(run)
+  local check, is_called = check_history, false
+  check_history = function(...) is_called = true return check(...) end
+  local is_ok, problem = pcall(judge, run)
+  check_history = check
+  if not is_called then accusations, doubts, figures = {}, {}, {} end
+  if is_called and not is_ok then error(problem, 0) end
+  return is_called
+end
+
 function faultrig_judge(run)
-  faults = run.faults
-  local check = judge or check_history
-  check(run)
+  faults, is_checking = run.faults, true
+  local result
+  if type(check_history) ~= "function" then
+    result = judge(run)
+  elseif type(judge) ~= "function" or not calls_check_history(run) then
+    result = check_history(run)
+  end
+  local is_complaint = result == false or
+      (type(result) == "string" and result:lower() ~= "ok" and result:lower() ~= "valid")
+  if is_complaint and #accusations == 0 then
+    report_unknown("check_history returned `" .. tostring(result) .. "`; to report a violation, call report_violation")
+  end
   return {accusations = accusations, doubts = doubts, figures = figures}
 end
 )lua";

@@ -1,5 +1,8 @@
 # shellcheck shell=bash
-# A compare-and-set that meets another value has been served.
+# A compare-and-set that meets another value has been served, also if the client cannot tell.
 require python3
-expect_exit 0 faultrig run ./target.toml --faults none --duration 2s --rate 50 --availability total
-expect_output '[1-9][0-9]* failed'
+run=(faultrig run ./target.toml --faults none --duration 2s --rate 100 --seed 1 --set workload.cas_weight=20
+  --availability total)
+expect_exit 0 "${run[@]}"
+expect_exit 0 "${run[@]}" --set client.cas_answer=swapped
+grep -q precondition-failed runs/latest/history.jsonl

@@ -1,0 +1,1 @@
+../search-with-setup-error/node.py
