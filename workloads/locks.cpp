@@ -208,7 +208,7 @@ WorkloadMaker read_fencing_workload(const RunPlan& plan) {
     };
     last.patience = settings.settle;
     if (has_final_reads) workload.final = final_operations(std::move(last));
-    workload.checkers.push_back(make_fencing_checker(stale_reads));
+    workload.checkers.push_back(make_fencing_checker(stale_reads, settings.clients));
     workload.checkers.push_back(
         std::make_unique<ActivityChecker>(std::vector<std::string>{"acquire", "write"}));
     return workload;

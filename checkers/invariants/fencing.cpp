@@ -86,20 +86,22 @@ void check_reads(const ObjectOperations& object, PropertyFindings& findings) {
 // Compares what reads return with the writes that may have taken effect.
 class GuardedValues {
  public:
-  GuardedValues(const ObjectOperations& object, StaleReads stale_reads, PropertyFindings& findings)
+  GuardedValues(const ObjectOperations& object, StaleReads stale_reads, int clients,
+                PropertyFindings& findings)
       : object_(object), stale_reads_(stale_reads), findings_(findings) {
     std::map<ProcessId, const Operation*> held;  // a write with an unknown outcome has no token
     for (const Operation* operation : object.operations) {
       nodes_.insert(operation->node);
+      const ProcessId client = clients > 0 ? operation->process % clients : operation->process;
       const bool has_token = operation->outcome == Outcome::ok && operation->output.is_integer();
-      if (has_token && operation->f == "acquire") held[operation->process] = operation;
+      if (has_token && operation->f == "acquire") held[client] = operation;
       if (operation->f != "write") continue;
       Write write{operation, std::nullopt};
       if (has_token) {
         write.token = operation->output.as_integer();
         accepted_.add(operation);
-      } else if (held.contains(operation->process)) {
-        write.acquire = held.at(operation->process);
+      } else if (held.contains(client)) {
+        write.acquire = held.at(client);
         write.token = write.acquire->output.as_integer();
       }
       are_values_unique_ = writes_.emplace(operation->input, write).second && are_values_unique_ &&
@@ -163,6 +165,7 @@ class GuardedValues {
     const Operation& write = *source->operation;
     const Operation* const before = accepted_.ended_before(write.invoked_at);
     if (write.outcome == Outcome::info && has_older_token(*source, before)) {
+      if (source->acquire->process != write.process) findings_.stand_alone_for("");
       return findings_.add("late-holder", object_.key, [&] {
         return Told(fmt::format("after a write with {}, process {} wrote {} with token {}, and "
                                 "process {} read that value",
@@ -271,7 +274,8 @@ void check_lock(const ObjectOperations& object, PropertyFindings& findings, Fenc
 
 class FencingChecker final : public Checker {
  public:
-  explicit FencingChecker(StaleReads stale_reads) : stale_reads_(stale_reads) {}
+  FencingChecker(StaleReads stale_reads, int clients)
+      : stale_reads_(stale_reads), clients_(clients) {}
   std::string name() const override { return "fencing"; }
 
   Verdict check(const History& history, const CheckBudget&) const override {
@@ -281,7 +285,7 @@ class FencingChecker final : public Checker {
     FencingTotals totals;
     for (const ObjectOperations& object : objects_of(history)) {
       check_lock(object, findings, totals);
-      GuardedValues(object, stale_reads_, findings).check();
+      GuardedValues(object, stale_reads_, clients_, findings).check();
     }
     if (totals.acquires == 0) findings.leave_open("no acquire was given a token");
     return std::move(findings).verdict(name(), "lock by lock",
@@ -291,12 +295,13 @@ class FencingChecker final : public Checker {
 
  private:
   StaleReads stale_reads_;
+  int clients_;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> make_fencing_checker(StaleReads stale_reads) {
-  return std::make_unique<FencingChecker>(stale_reads);
+std::unique_ptr<Checker> make_fencing_checker(StaleReads stale_reads, int clients) {
+  return std::make_unique<FencingChecker>(stale_reads, clients);
 }
 
 }  // namespace faultrig

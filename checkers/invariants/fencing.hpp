@@ -27,6 +27,9 @@ enum class StaleReads : std::uint8_t {
   forbidden,
 };
 
-std::unique_ptr<Checker> make_fencing_checker(StaleReads stale_reads = StaleReads::allowed);
+// If the number of `clients` is given, processes that differ by a multiple of it are one client,
+// which keeps its tokens.
+std::unique_ptr<Checker> make_fencing_checker(StaleReads stale_reads = StaleReads::allowed,
+                                              int clients = 0);
 
 }  // namespace faultrig

@@ -95,7 +95,7 @@ std::string advice_on_failures(std::span<const Operation> operations) {
     ++codes[code_of(operation)];
     ++all;
     const int status = http_status_in(operation.error.value_or(""));
-    if (status == 500 || status == 404 || status == 405 || status / 100 == 3)
+    if (status == 500 || status == 202 || status == 404 || status == 405 || status / 100 == 3)
       rejected.push_back(&operation);
   }
   if (has_hopeless && rejected.size() * 3 > all) {

@@ -4,5 +4,5 @@ require python3
 run=(faultrig run ./target.toml --faults none --duration 2s --rate 100 --seed 1 --set workload.cas_weight=20
   --availability total)
 expect_exit 0 "${run[@]}"
-expect_exit 0 "${run[@]}" --set client.cas_answer=swapped
+expect_exit 0 "${run[@]}" --set target.mode=conflict
 grep -q precondition-failed runs/latest/history.jsonl

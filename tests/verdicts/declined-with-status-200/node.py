@@ -16,6 +16,8 @@ def route(method, path, body):
         matches = mode == "unconditional" or values.get(path) == body["from"]
         if matches:
             values[path] = body["to"]
+        if mode == "conflict":
+            return 200 if matches else 409, {}
         return 200, {mode: int(matches) if mode.endswith("Count") else matches}
 
 

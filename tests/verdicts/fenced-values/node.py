@@ -17,9 +17,11 @@ def route(method, path, body):
             granted[path] += 1
             return 200, granted[path]
         if body["token"] < seen[path]:
-            return 409, "stale token"
+            if mode == "fails-late":
+                values[path] = body["value"]
+            return 500 if mode == "fails-late" else 409, "stale token"
         seen[path] = body["token"]
-        if mode == "correct" or (mode == "drops-half" and body["value"] % 2):
+        if mode in ("correct", "fails-late") or (mode == "drops-half" and body["value"] % 2):
             values[path] = body["value"]
         return 200, {}
 

@@ -5,6 +5,7 @@ run() { expect_exit "$1" faultrig run ./target.toml --faults none --duration 150
 run 0 correct
 run 2 drops-all
 expect_output 'reads returned a value that was written'
+run 1 fails-late
 run 2 drops-half
 run 0 drops-half --set workload.consistency=eventual
 sed -i '1i consistency = ["linearizable"]' target.toml
