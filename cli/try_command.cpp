@@ -14,6 +14,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/models/catalog.hpp"
+#include "checkers/strings.hpp"
 #include "cli/flag_definitions.hpp"
 #include "cli/resolve/merge.hpp"
 #include "cli/try_amounts.hpp"
@@ -259,6 +260,8 @@ class Tryout final : public RunObserver {
     if (problem.empty() && (!has_success_ || !(is_done_ || has_passed_setup_))) {
       problem = "Too few requests succeeded. Check `client.protocol`, the port and the logs.";
     }
+    constexpr std::string_view checked_only_in_runs[] = {"append", "txn",        "predicate",
+                                                         "kafka",  "word_count", "watch"};
     if (problem.empty()) {
       if (!separate_.empty()) {
         fmt::print(
@@ -275,6 +278,8 @@ class Tryout final : public RunObserver {
             "The requests succeed, but the balances do not fit: {}.\nThat is fine if transfers "
             "take a while. Otherwise, check the fields of `client.transfer`.\n",
             visible_line(balances_->mismatch()));
+      } else if (silent_.empty() && strings::is_among(record.plan.workload, checked_only_in_runs)) {
+        fmt::print("The requests are answered. Only a run checks whether the answers are right.\n");
       } else if (silent_.empty()) {
         fmt::print("The requests work as expected.\n");
       } else {

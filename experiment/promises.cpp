@@ -247,6 +247,8 @@ std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& man
   const auto cannot_test_it = [&](const std::string& workload) {
     constexpr std::string_view without_order[] = {"unique_ids", "echo", "word_count", "cart"};
     constexpr std::string_view only_linearizable[] = {"set", "counter", "delete"};
+    if (workload == "session" || workload == "long_fork")
+      return !unpromised({*model}, find_workload(workload)->promises).empty();
     return is_of_application(workload) || strings::is_among(workload, without_order) ||
            (!suits_any_object && strings::is_among(workload, only_linearizable));
   };

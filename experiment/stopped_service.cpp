@@ -11,6 +11,7 @@
 
 #include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
+#include "checkers/transactions/access_text.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/client.hpp"
 #include "harness/run/service.hpp"
@@ -23,11 +24,20 @@ namespace {
 constexpr std::size_t min_failed_updates = 10;
 constexpr int min_declined_cas = 6;
 constexpr int min_hung_updates = 6;  // each holds up a client, so a run has few of them
+constexpr Duration min_silence_under_faults = std::chrono::seconds(8);
 constexpr Duration min_time_stuck = std::chrono::seconds(2);
 
 bool is_users_random_load(const RunRecord& record) {
   return !record.simulation && record.plan.has_own_manifest() &&
          record.plan.workload_script.empty();
+}
+
+bool is_read_only_transaction(const Operation& one) {
+  return one.f == "txn" && one.input.is_list() &&
+         std::ranges::all_of(one.input.as_list(), [](const Value& text) {
+           const auto access = parse_access(text);
+           return access && access->kind == ParsedAccess::Kind::read;
+         });
 }
 
 constexpr int locked_status = 423, insufficient_storage = 507;
@@ -116,7 +126,15 @@ bool is_overtaken(const Operation& update, std::span<const Operation* const> suc
 
 void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict) {
-  if (!is_users_random_load(record) || !record.faults.empty()) return;
+  // The other workloads send updates after healing, which `recovery` checks.
+  constexpr std::string_view without_final_updates[] = {"append", "txn", "predicate", "kafka",
+                                                        "long_fork"};
+  const bool has_faults = !record.faults.empty();
+  if (!is_users_random_load(record) ||
+      (has_faults && !strings::is_among(record.plan.workload, without_final_updates))) {
+    return;
+  }
+  const FaultWindows faults(record.faults);
   struct Streak {
     const Operation *last_success = nullptr, *last_failure = nullptr;
     std::size_t failures = 0;
@@ -134,8 +152,11 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
   std::map<std::pair<std::string, std::string>, Streak> streaks;
   for (const Operation& one : operations) {
     if (one.invoke_time >= record.main_ended) continue;
-    const bool has_failed = one.outcome != Outcome::ok;
-    if (role_of(one.f).changes) streaks[{"", ""}].add(one, has_failed && is_broken_update(one));
+    const bool is_due_to_fault = has_faults && (faults.contains(one.invoke_time) ||
+                                                transport_failure_of(one.error.value_or("")));
+    const bool has_failed = one.outcome != Outcome::ok && !is_due_to_fault;
+    if (role_of(one.f).changes && !is_read_only_transaction(one))
+      streaks[{"", ""}].add(one, has_failed && is_broken_update(one));
     streaks[{"", one.f}].add(one, has_failed && is_broken_kind(one, record.plan));
     if (!one.node.empty()) streaks[{one.node, one.f}].add(one, has_failed && is_broken_node(one));
   }
@@ -143,14 +164,18 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
     const auto& [node, kind] = subject;
     if (streak.last_success == nullptr || streak.failures < min_failed_updates) continue;
     const Duration silence = streak.last_failure->invoke_time - streak.last_success->invoke_time;
-    if (silence < std::max<Duration>(record.plan.duration / 4, 2 * record.plan.timeout)) continue;
+    const Duration min_silence =
+        has_faults ? std::max<Duration>(record.plan.duration / 2, min_silence_under_faults)
+                   : record.plan.duration / 4;
+    if (silence < std::max<Duration>(min_silence, 2 * record.plan.timeout)) continue;
     return add_doubt(
         verdict, {UnknownCause::undecided, possible_anomaly},
-        fmt::format(
-            "{}{} stopped at {} without any fault: the {} after that failed, the last with {}",
-            kind.empty() ? "updates" : fmt::format("`{}` requests", kind),
-            node.empty() ? "" : " to " + node, seconds(streak.last_success->invoke_time),
-            streak.failures, printable(error_for_users(streak.last_failure->error.value_or("")))));
+        fmt::format("{}{} stopped at {}{}: the {} after that failed, the last with {}",
+                    kind.empty() ? "updates" : fmt::format("`{}` requests", kind),
+                    node.empty() ? "" : " to " + node, seconds(streak.last_success->invoke_time),
+                    has_faults ? ", and did not resume between the faults" : " without any fault",
+                    streak.failures,
+                    printable(error_for_users(streak.last_failure->error.value_or("")))));
   }
 }
 

@@ -14,6 +14,8 @@
 #include "checkers/invariants/capped_list.hpp"
 #include "checkers/invariants/convergence.hpp"
 #include "checkers/promises.hpp"
+#include "checkers/strings.hpp"
+#include "runner/transaction_mistakes.hpp"
 
 namespace faultrig {
 namespace {
@@ -49,6 +51,18 @@ std::string explain_by_element_type(std::span<const Operation> operations) {
   if (example == nullptr) return "";
   return fmt::format("clients sent numbers, but got back only {} such as {}; return numbers",
                      example->is_map() ? "objects" : "strings", shown(example->to_string()));
+}
+
+std::string explain_by_quoted_counts(std::span<const Operation> operations) {
+  bool has_counts = false;
+  for (const Operation& one : operations) {
+    if (!one.output.is_map()) continue;
+    for (const auto& [word, count] : one.output.as_map()) {
+      if (unquoted_integer(count) == count) return "";
+      has_counts = true;
+    }
+  }
+  return has_counts ? "all counts are strings; return numbers" : "";
 }
 
 // Only reads before the first fault count, since a fault may corrupt data.
@@ -126,21 +140,27 @@ void doubt_list_mistakes(JudgedRun& run) {
   const RunRecord& record = run.record;
   const std::string& workload = record.plan.workload;
   const bool reads_lists = workload == "set" || workload == "cart" || workload == "kafka";
-  if (!reads_lists && workload != "register" && workload != "queue" && workload != "counter")
-    return;
+  constexpr std::string_view of_numbers[] = {"register", "causal_register", "session",   "delete",
+                                             "queue",    "counter",         "word_count"};
+  constexpr std::string_view of_transactions[] = {"append", "txn", "long_fork"};
+  const bool has_transactions = strings::is_among(workload, of_transactions);
+  if (!reads_lists && !has_transactions && !strings::is_among(workload, of_numbers)) return;
+  const std::vector<std::string> models = consistency_names();
   const bool has_other_anomaly =
       std::ranges::any_of(run.judgement.verdicts, [&](const Verdict& one) {
         return one.validity == Validity::invalid && !one.checker.starts_with(workload) &&
-               !is_promise(one.checker) && one.checker != "total-queue";
+               std::ranges::count(models, one.checker) == 0 && one.checker != "total-queue" &&
+               one.checker != "long-fork" && one.checker != "word-count";
       });
   if (has_other_anomaly || record.dropped || !record.plan.workload_script.empty()) return;
   const auto operations = run.history.operations();
-  std::string explanation = workload == "counter" ? explain_by_counted_page(operations)
-                                                  : explain_by_element_type(operations);
-  if (explanation.empty() && reads_lists) {
-    explanation = explain_by_old_elements(
-        operations, record.faults.empty() ? Time::max() : record.faults.front().started);
-  }
+  const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
+  std::string explanation = has_transactions        ? explain_transactions(operations, first_fault)
+                            : workload == "counter" ? explain_by_counted_page(operations)
+                            : workload == "word_count" ? explain_by_quoted_counts(operations)
+                                                       : explain_by_element_type(operations);
+  if (explanation.empty() && reads_lists)
+    explanation = explain_by_old_elements(operations, first_fault);
   if (explanation.empty() && reads_lists) explanation = explain_by_cart_pages(operations);
   if (!explanation.empty())
     downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);

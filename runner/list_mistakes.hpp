@@ -9,7 +9,8 @@ namespace faultrig {
 
 // Makes an invalid run of `set`, `cart` or `kafka` unknown if a mistake in the setup may explain
 // it: old data, numbers that come back as strings or objects, or a paginated cart. The second also
-// applies to `register` and `queue`. A `counter` may have counted the rows of one page.
+// applies to registers, queues and word counts, and the first two to transactions. A `counter` may
+// have counted the rows of one page.
 void doubt_list_mistakes(JudgedRun& run);
 
 }  // namespace faultrig

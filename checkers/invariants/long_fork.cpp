@@ -18,6 +18,7 @@ struct Writes {
   const Operation* counted = nullptr;
   const Operation* failed = nullptr;
 
+  bool is_empty() const { return counted == nullptr && failed == nullptr; }
   void add(const Operation& operation) {
     const Operation*& place = operation.outcome == Outcome::fail ? failed : counted;
     if (place == nullptr) place = &operation;
@@ -135,8 +136,12 @@ class LongForks {
         own.push_back(number);
         continue;
       }
-      if (!access->value->is_nil()) judge_value(operation, *access);
-      seen.push_back({number, !access->value->is_nil()});
+      // A key may start at 0, unless a client writes that.
+      const bool is_initial =
+          *access->value == Value(0) && writes_of(*access->key, Value(0)).is_empty();
+      const bool is_there = !access->value->is_nil() && !is_initial;
+      if (is_there) judge_value(operation, *access);
+      seen.push_back({number, is_there});
     }
     std::erase_if(seen, [&](const Seen& one) {
       return std::find(own.begin(), own.end(), one.key) != own.end() || keys_[one.key].is_erased;

@@ -235,6 +235,11 @@ class RevisionedKvChecker final : public Checker {
     }
     std::size_t events = 0;
     for (const revisions::Watch& watch : compiled.watches) events += watch.events.size();
+    constexpr std::size_t min_watches = 10;  // a few may miss every change by chance
+    if (events == 0 && compiled.watches.size() >= min_watches) {
+      findings.leave_open(
+          fmt::format("none of {} watches returned anything in `events`", compiled.watches.size()));
+    }
     return std::move(findings).verdict(
         name(), "revision by revision, " + count_of(events, "watch event"),
         {{"requests", std::to_string(compiled.requests.size())},

@@ -78,7 +78,10 @@ ServiceRecord measure_service(std::span<const Operation> operations,
   KnownNames nodes(service.nodes);
   for (const Operation& operation : operations) {
     const auto [kind, is_new] = kinds.entry(operation.f);
-    if (is_new) kind.updates = may_change_state(operation, codec);
+    // Only some transactions write.
+    const bool is_update =
+        is_new || operation.f == "txn" ? may_change_state(operation, codec) : kind.updates;
+    kind.updates = kind.updates || is_update;
     NodeResponseCounts& node = nodes.entry(operation.node).first;
     ++node.asked;
     if (is_heard_of(operation)) ++node.answered;
@@ -96,7 +99,7 @@ ServiceRecord measure_service(std::span<const Operation> operations,
     const auto second = std::min<std::size_t>(
         static_cast<std::size_t>((at - begun) / std::chrono::seconds(1)), seconds - 1);
     served[second] = true;
-    if (kind.updates) updated[second] = true;
+    if (is_update) updated[second] = true;
   }
   service.seconds = seconds;
   const std::vector<bool>& counted = has_updates(service) ? updated : served;

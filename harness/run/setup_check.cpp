@@ -9,6 +9,8 @@
 #include <iterator>
 #include <utility>
 
+#include "checkers/history/micro_operation.hpp"
+#include "checkers/invariants/convergence.hpp"
 #include "checkers/strings.hpp"
 #include "harness/client.hpp"
 #include "harness/node/message.hpp"
@@ -143,7 +145,10 @@ std::string general_advice(const std::string& error, const std::string& operatio
            "them, as in \"*.balance\".";
   }
   if (says("from another path")) return "Check that both requests address the same data.";
-  if (says("in_reply_to")) return "Copy the request's `msg_id` into that field of the response.";
+  if (says("lacks `in_reply_to`"))
+    return "Copy the request's `msg_id` into that field of the response.";
+  if (operation == "count" && error_prefix(error) == "malformed reply")
+    return "Return the counts in a field `counts`.";
   if (says("compressed with")) {
     return "Add `Accept-Encoding = \"identity\"` to `client.headers`, or turn compression off.";
   }
@@ -258,7 +263,9 @@ SetupCheck::SetupCheck(const RunPlan& plan, const TargetManifest& manifest,
       can_confirm_(plan.duration > short_timeout_),
       workload_(plan.workload) {
   client_.take(plan.client_options);
-  for (const std::string& kind : kinds) kinds_[kind];
+  for (const std::string& kind : kinds) {
+    if (kind != final_read) kinds_[kind];  // that is sent only after healing
+  }
   for (const Service& service : manifest.services) {
     if (!service.node.ready_when_port_accepts && service.recipe.empty()) {
       for (NodeName& name : replica_names(service)) workers_.push_back({std::move(name)});
@@ -342,7 +349,10 @@ bool SetupCheck::shows_update(const Event& read) {
     if (first_balances_.is_nil()) first_balances_ = read.value;
     return read.value != first_balances_;
   }
-  const auto was_written = [&](const Value& element) { return written_.contains(element); };
+  const auto was_written = [&](const Value& element) {
+    const auto access = workload_ == "long_fork" ? micro_operation_from(element) : std::nullopt;
+    return access ? !access->value->is_nil() : written_.contains(element);
+  };
   return !read.value.is_list() || std::ranges::any_of(read.value.as_list(), was_written);
 }
 

@@ -100,6 +100,9 @@ TEST(Promises, a_declaration_that_no_workload_tests_gets_a_warning) {
   EXPECT_TRUE(is_named("set", "convergence.within = '100ms'"));
   EXPECT_TRUE(is_named("unique_ids", "convergence.within = '5s'"));
   EXPECT_TRUE(is_named("unique_ids", "consistency = ['linearizable']"));
+  EXPECT_TRUE(is_named("session", "consistency = ['linearizable']"));
+  EXPECT_FALSE(is_named("session", "consistency = ['read-your-writes']"));
+  EXPECT_TRUE(is_named("long_fork", "consistency = ['strict-serializable']"));
   EXPECT_TRUE(is_named("delete", "consistency = ['sequential']"));
   EXPECT_FALSE(is_named("delete", "consistency = ['linearizable']"));
 }

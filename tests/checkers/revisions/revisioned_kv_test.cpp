@@ -268,6 +268,14 @@ std::string outcome_of(const std::vector<std::string>& lines) {
 const std::string put_a = R"(put {"key":"a","value":1} {"revision":2})";
 const std::string put_a_again = R"(put {"key":"a","value":2} {"revision":3})";
 
+TEST(RevisionedKv, watches_that_never_deliver_an_event_have_checked_nothing) {
+  std::vector<std::string> operations(10, R"(watch {"key":"a","revision":1} [])");
+  operations.insert(operations.begin(), put_a);
+  EXPECT_NE(outcome_of(operations), "valid");
+  operations.pop_back();
+  EXPECT_EQ(outcome_of(operations), "valid");
+}
+
 TEST(RevisionedKv, checks_each_guarantee_of_a_watch) {
   const auto watched = [](const std::string& responses, const std::string& from = "1") {
     return outcome_of(
