@@ -22,9 +22,11 @@ constexpr int near_shifts[] = {0, 5, 10, 20, 30, 45, 60, 90, 120, 180, 300, 450,
 constexpr seconds distant_shift = std::chrono::days(400);
 constexpr seconds forecast_interval{1};
 
+// A function's name ends with a parenthesis, since a column may have the same name.
 constexpr std::string_view definitions_template =
     "SELECT table_name, view_definition FROM information_schema.views WHERE table_schema NOT IN "
-    "({0}) UNION ALL SELECT routine_name, routine_definition FROM information_schema.routines "
+    "({0}) UNION ALL SELECT concat(routine_name, '('), routine_definition "
+    "FROM information_schema.routines "
     "WHERE routine_schema NOT IN ({0})";
 constexpr std::string_view system_schemas = "'pg_catalog', 'information_schema', 'mysql', 'sys'";
 
@@ -71,8 +73,11 @@ bool hides_clock(const std::string& sql, SqlDialect dialect, const Value::List& 
   for (std::vector<std::string> texts = {sql}; !texts.empty();) {
     const std::string text = std::move(texts.back());
     texts.pop_back();
-    for (const std::string_view token : sql_tokens(text, dialect)) {
-      std::string name = strings::lower_case(token);
+    std::vector<std::string_view> tokens = sql_tokens(text, dialect);
+    std::erase(tokens, " ");
+    for (std::size_t at = 0; at < tokens.size(); ++at) {
+      std::string name = strings::lower_case(tokens[at]);
+      if (at + 1 < tokens.size() && tokens[at + 1] == "(") name += '(';
       std::erase_if(name, [](char c) { return c == '"' || c == '`'; });
       while (auto definition = unvisited.extract(name)) {
         if (reads_clock(sql_tokens(definition.mapped(), dialect))) return true;

@@ -71,9 +71,9 @@ TEST(RowAge, only_the_distant_rows_of_the_run_count) {
 
 TEST(RowAge, a_limit_that_cannot_be_measured_gets_the_default_wait) {
   const Value::List definitions = {Value::list({"Stuck", "SELECT * FROM t WHERE is_old(at)"}),
-                                   Value::list({"is_old", "SELECT $1 < now() - ttl()"}),
+                                   Value::list({"is_old(", "SELECT $1 < now() - ttl()"}),
                                    Value::list({"loop", "SELECT * FROM loop"})};
-  EXPECT_FALSE(with_definitions("TABLE loop", definitions).has_unknown_limit());
+  EXPECT_FALSE(with_definitions("SELECT is_old FROM loop", definitions).has_unknown_limit());
   AgingRows failing = with_definitions(overdue);
   failing.take_forecast(nullptr, 0s);
   for (const AgingRows& rows : {with_definitions("TABLE \"Stuck\"", definitions), failing}) {
