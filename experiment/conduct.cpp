@@ -12,6 +12,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/activity.hpp"
+#include "checkers/invariants/convergence.hpp"
 #include "checkers/invariants/durability.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/strings.hpp"
@@ -136,11 +137,14 @@ void exercise_cache_after_healing(const RunPlan& plan, Workload& workload) {
   workload.final_wait += length;
 }
 
-// Returns the kinds of request that must succeed for a run to be valid.
+// Returns the kinds of request that must succeed for a run to be valid, except a final read.
 std::vector<std::string> required_kinds_of(const Workload& workload) {
   for (const auto& checker : workload.checkers) {
     const auto* const activity = dynamic_cast<const ActivityChecker*>(checker.get());
-    if (activity != nullptr) return activity->required();
+    if (activity == nullptr) continue;
+    std::vector<std::string> kinds = activity->required();
+    std::erase(kinds, final_read);
+    return kinds;
   }
   return {};
 }

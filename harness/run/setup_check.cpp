@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "checkers/history/micro_operation.hpp"
-#include "checkers/invariants/convergence.hpp"
 #include "checkers/strings.hpp"
 #include "harness/client.hpp"
 #include "harness/node/message.hpp"
@@ -263,9 +262,7 @@ SetupCheck::SetupCheck(const RunPlan& plan, const TargetManifest& manifest,
       can_confirm_(plan.duration > short_timeout_),
       workload_(plan.workload) {
   client_.take(plan.client_options);
-  for (const std::string& kind : kinds) {
-    if (kind != final_read) kinds_[kind];  // that is sent only after healing
-  }
+  for (const std::string& kind : kinds) kinds_[kind];
   for (const Service& service : manifest.services) {
     if (!service.node.ready_when_port_accepts && service.recipe.empty()) {
       for (NodeName& name : replica_names(service)) workers_.push_back({std::move(name)});

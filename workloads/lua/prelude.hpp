@@ -128,7 +128,8 @@ function faultrig_judge(run)
   local is_complaint = result == false or
       (type(result) == "string" and result:lower() ~= "ok" and result:lower() ~= "valid")
   if is_complaint and #accusations == 0 then
-    report_unknown("check_history returned `" .. tostring(result) .. "`; to report a violation, call report_violation")
+    report_unknown("check_history returned `" .. tostring(result) ..
+                   "`; to report a violation, call report_violation")
   end
   return {accusations = accusations, doubts = doubts, figures = figures}
 end
