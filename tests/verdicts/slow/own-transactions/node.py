@@ -49,7 +49,8 @@ class Handler(socketserver.StreamRequestHandler):
             body = message["body"]
             with lock:
                 requests += 1
-                reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], **answer(body)}
+                reply = {"type": body["type"] + "_ok", **answer(body)}
+            reply["in_reply_to"] = body["msg_id"]
             reply = {"src": message["dest"], "dest": message["src"], "body": reply}
             self.wfile.write(json.dumps(reply).encode() + b"\n")
 
