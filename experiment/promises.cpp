@@ -245,7 +245,8 @@ std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& man
   const bool suits_any_object =
       promise_implies(plan.promise, *model) || unpromised({"linearizable"}, models).empty();
   const auto cannot_test_it = [&](const std::string& workload) {
-    constexpr std::string_view without_order[] = {"unique_ids", "echo", "word_count", "cart"};
+    constexpr std::string_view without_order[] = {"unique_ids", "echo", "word_count", "cart",
+                                                  "kafka"};
     constexpr std::string_view only_linearizable[] = {"set", "counter", "delete"};
     if (workload == "session" || workload == "long_fork")
       return !unpromised({*model}, find_workload(workload)->promises).empty();

@@ -15,8 +15,7 @@
 namespace faultrig {
 namespace {
 
-// Programs may give out offsets as they like, but most count from 0: polls ask near the end of what
-// a log must hold then, and now and then from anywhere.
+// Most polls start within this many messages of the end of a log, and the others anywhere.
 constexpr std::int64_t near_the_end = 10;
 
 std::int64_t offset_of_poll(const Invocation& invocation) {
@@ -39,6 +38,19 @@ struct KafkaOptions {
   bool has_final_reads = true;
   bool names_several = false;  // logs in a request
 };
+
+// The offset of a log's message number `position`, when `sent` sends have begun. Most programs
+// count from 0 or 1, and then a poll can also ask for messages that are not acknowledged yet.
+// Others leave gaps, for example with one sequence for all logs.
+std::int64_t offset_at(std::int64_t position, std::int64_t sent, const std::string& log,
+                       const KafkaLogs& known) {
+  const auto end = known.ends.find(log);
+  if (end == known.ends.end() || end->second <= sent) return position;
+  const std::vector<std::int64_t>& offsets = known.offsets.at(log);
+  const std::int64_t count = std::ssize(offsets);
+  const std::int64_t behind = std::min(sent - position, count);
+  return behind == 0 ? end->second + 1 : offsets[static_cast<std::size_t>(count - behind)];
+}
 
 // What a client commits are messages that are there.
 GeneratorPtr kafka_load(const KafkaOptions& options, std::shared_ptr<const KafkaLogs> known) {
@@ -71,7 +83,8 @@ GeneratorPtr kafka_load(const KafkaOptions& options, std::shared_ptr<const Kafka
     if (kind == "poll") {
       const bool is_near = random.chance({9, 10});
       const std::int64_t lowest = is_near ? std::max<std::int64_t>(0, log.sent - near_the_end) : 0;
-      return OperationSpec{"poll", Value(random.between(lowest, log.sent)), key};
+      const std::int64_t position = random.between(lowest, log.sent);
+      return OperationSpec{"poll", offset_at(position, log.sent, key.as_string(), *known), key};
     }
     ++log.sent;
     if (log.sent == options.writes_per_log) log = {++state.last_log, 0};
@@ -80,12 +93,31 @@ GeneratorPtr kafka_load(const KafkaOptions& options, std::shared_ptr<const Kafka
   return from_state(std::move(first), step);
 }
 
+OperationSpec final_poll(const std::string& log, std::int64_t from) {
+  return {"poll", Value::map({{"from", from}, {"final", true}}), Value(log)};
+}
+
+// The polls that page through every log after its first batch. If there are more than `max_polls`,
+// they are spread evenly.
+std::vector<OperationSpec> later_pages(const KafkaLogs& known, std::size_t max_polls) {
+  std::size_t messages = 0;
+  for (const auto& [log, offsets] : known.offsets) messages += offsets.size();
+  const std::size_t step = std::max(known.max_batch, (messages + max_polls - 1) / max_polls);
+  std::vector<OperationSpec> polls;
+  for (auto [log, offsets] : known.offsets) {
+    std::ranges::sort(offsets);
+    for (std::size_t at = step; at + 1 < offsets.size(); at += step)
+      polls.push_back(final_poll(log, offsets[at]));
+  }
+  return polls;
+}
+
 // Each log from its beginning, and from its last message that was acknowledged: a program may hand
 // out as little at a time as it likes, but that message must come. Few logs are polled by every
-// client; of many, the clients of a node share the work.
+// client; of many, the clients of a node share the work. All clients share the pages in between.
 FinalPhase final_polls(const KafkaOptions& options, const WorkloadSettings& settings,
                        std::shared_ptr<const KafkaLogs> known) {
-  constexpr std::size_t few_logs = 8;
+  constexpr std::size_t few_logs = 8, max_pages_per_client = 50;
   FinalPhase phase;
   phase.is_stale = [known](const Value& log, const Value& messages) {
     return known->ends.contains(log.as_string()) && messages.as_list().empty();
@@ -105,9 +137,12 @@ FinalPhase final_polls(const KafkaOptions& options, const WorkloadSettings& sett
       const auto end = known->ends.find(name);
       for (const std::int64_t from :
            {std::int64_t{0}, end == known->ends.end() ? 0 : end->second}) {
-        polls.push_back({"poll", Value::map({{"from", from}, {"final", true}}), Value(name)});
+        polls.push_back(final_poll(name, from));
       }
     }
+    const std::vector<OperationSpec> pages = later_pages(*known, workers * max_pages_per_client);
+    for (std::size_t page = place; page < pages.size(); page += workers)
+      polls.push_back(pages[page]);
     return polls;
   };
   phase.quiet = options.quiet;
@@ -166,6 +201,7 @@ Completion KafkaCodec::reply(const Invocation& invocation, const Value& body) co
     }
     std::int64_t& end = logs_->ends[log_of(invocation)];
     end = std::max(end, offset->as_integer());
+    logs_->offsets[log_of(invocation)].push_back(offset->as_integer());
     return {Outcome::ok, Value::list({*offset, invocation.value}), std::nullopt};
   }
   if (invocation.f == "commit_offsets") {
@@ -182,8 +218,10 @@ Completion KafkaCodec::reply(const Invocation& invocation, const Value& body) co
   }
   auto messages = said_of(log_of(invocation), body, "msgs");
   if (messages && messages->is_nil()) messages = Value(Value::List{});
-  if (messages && messages->is_list()) return {Outcome::ok, *messages, std::nullopt};
-  return wrong_shape("poll_ok with msgs, lists by log", body);
+  if (!messages || !messages->is_list())
+    return wrong_shape("poll_ok with msgs, lists by log", body);
+  logs_->max_batch = std::max(logs_->max_batch, messages->as_list().size());
+  return {Outcome::ok, *messages, std::nullopt};
 }
 
 WorkloadMaker read_kafka_workload(const RunPlan& plan) {

@@ -16,6 +16,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "workloads/workload.hpp"
 
@@ -27,6 +28,8 @@ inline constexpr const char* kafka_summary = "append messages to logs, poll them
 struct KafkaLogs {
   std::map<std::string, std::int64_t> ends;       // the highest offset that a send was given
   std::map<std::string, std::int64_t> committed;  // the highest that was committed
+  std::map<std::string, std::vector<std::int64_t>> offsets;  // of acknowledged sends
+  std::size_t max_batch = 1;  // the most messages of one log that a poll returned
 };
 
 class KafkaCodec final : public ClientCodec {

@@ -112,6 +112,41 @@ TEST(KafkaWorkload, CommitsAreAskedForWhereThePlanSaysSo) {
   EXPECT_EQ(worst.substr(0, 23), "invalid: overcommitted:") << worst;
 }
 
+// One sequence gives out the offsets of all logs, and a poll returns three messages. The store
+// acknowledges and drops the message at `lost_offset`.
+Answer paged_store(std::int64_t lost_offset) {
+  auto logs = std::make_shared<std::map<std::string, std::map<std::int64_t, Value>>>();
+  auto next = std::make_shared<std::int64_t>(1'000);
+  return [=](const Value& request) -> Value {
+    if (request.string_or("type", "") == "send") {
+      if (*next != lost_offset) (*logs)[request.string_or("key", "")][*next] = *request.find("msg");
+      return served("send", "offset", (*next)++);
+    }
+    const auto& [name, from] = request.find("offsets")->as_map().front();
+    const auto& log = (*logs)[name];
+    Value::List batch;
+    for (auto at = log.lower_bound(from.as_integer()); at != log.end() && batch.size() < 3; ++at)
+      batch.push_back(Value::list({at->first, at->second}));
+    return served("poll", "msgs", Value(Value::Map{{name, Value(std::move(batch))}}));
+  };
+}
+
+TEST(KafkaWorkload, FinalPollsPageThroughLogsWithSparseOffsets) {
+  const auto judged = [](std::int64_t lost_offset, int poll_weight) {
+    RunPlan plan = plan_of("kafka");
+    plan.rate = 300;
+    plan.workload_options.set("commit_weight", 0);
+    plan.workload_options.set("send_weight", 30);
+    plan.workload_options.set("poll_weight", poll_weight);
+    Workload workload = make_workload(plan);
+    return worst_of(workload, run_against(paged_store(lost_offset), plan, workload).history());
+  };
+  EXPECT_EQ(judged(0, 1), "valid");
+  EXPECT_EQ(judged(0, 30), "valid");
+  for (std::int64_t lost = 1'040; lost < 1'050; ++lost)
+    EXPECT_EQ(judged(lost, 1).substr(0, 14), "invalid: lost:") << lost;
+}
+
 TEST(KafkaWorkload, RequestsNameSeveralLogs) {
   RunPlan plan = plan_of("kafka");
   plan.workload_options.set("several_logs", true);
