@@ -32,14 +32,6 @@ bool is_users_random_load(const RunRecord& record) {
          record.plan.workload_script.empty();
 }
 
-bool is_read_only_transaction(const Operation& one) {
-  return one.f == "txn" && one.input.is_list() &&
-         std::ranges::all_of(one.input.as_list(), [](const Value& text) {
-           const auto access = parse_access(text);
-           return access && access->kind == ParsedAccess::Kind::read;
-         });
-}
-
 constexpr int locked_status = 423, insufficient_storage = 507;
 
 bool mentions_capacity(const Operation& update) {
@@ -155,7 +147,7 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
     const bool is_due_to_fault = has_faults && (faults.contains(one.invoke_time) ||
                                                 transport_failure_of(one.error.value_or("")));
     const bool has_failed = one.outcome != Outcome::ok && !is_due_to_fault;
-    if (role_of(one.f).changes && !is_read_only_transaction(one))
+    if (role_of(one.f).changes && !(one.f == "txn" && is_read_only(one.input)))
       streaks[{"", ""}].add(one, has_failed && is_broken_update(one));
     streaks[{"", one.f}].add(one, has_failed && is_broken_kind(one, record.plan));
     if (!one.node.empty()) streaks[{one.node, one.f}].add(one, has_failed && is_broken_node(one));

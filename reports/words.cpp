@@ -41,7 +41,8 @@ std::string value_words(const Value& value) {
 std::string capital(std::string text) {
   const std::string first = text.substr(0, text.find(' '));
   const bool is_name = first.find_first_of("0123456789") != std::string::npos ||  // "n1"
-                       first.find('.') < first.size() - 1;                        // "txn.vote"
+                       first.find('.') < first.size() - 1 ||                      // "txn.vote"
+                       text.starts_with(first + " logged ");                      // a service
   if (!text.empty() && text[0] >= 'a' && text[0] <= 'z' && !is_name) {
     text[0] = static_cast<char>(text[0] - 'a' + 'A');
   }

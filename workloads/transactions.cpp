@@ -272,12 +272,7 @@ Completion TransactionCodec::reply(const Invocation& invocation, const Value& bo
 }
 
 bool TransactionCodec::is_idempotent(const Invocation& invocation) const {
-  return invocation.value.is_list() &&
-         std::all_of(invocation.value.as_list().begin(), invocation.value.as_list().end(),
-                     [](const Value& text) {
-                       const auto access = parse_access(text);
-                       return access && access->kind == ParsedAccess::Kind::read;
-                     });
+  return is_read_only(invocation.value);
 }
 
 WorkloadMaker read_append_workload(const RunPlan& plan) {

@@ -43,6 +43,13 @@ std::optional<ParsedAccess> parse_access(const Value& text) {
   return std::nullopt;
 }
 
+bool is_read_only(const Value& transaction) {
+  return transaction.is_list() && std::ranges::all_of(transaction.as_list(), [](const Value& text) {
+           const auto access = parse_access(text);
+           return access && access->kind == ParsedAccess::Kind::read;
+         });
+}
+
 bool access_matches(const ParsedAccess& asked, const ParsedAccess& told) {
   if (asked.kind != told.kind || !is_same_key(*asked.key, *told.key)) return false;
   return asked.kind == ParsedAccess::Kind::read || asked.value->is_nil() || told.value->is_nil() ||

@@ -23,6 +23,9 @@ struct ParsedAccess {
 // Parses a micro-operation. Returns nullopt if the value is not one.
 std::optional<ParsedAccess> parse_access(const Value& text);
 
+// Returns whether the request is a list of reads.
+bool is_read_only(const Value& transaction);
+
 // Returns whether the response step `told` matches the request step `asked` in kind, key and
 // written value. A nil value matches any.
 bool access_matches(const ParsedAccess& asked, const ParsedAccess& told);

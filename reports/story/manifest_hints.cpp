@@ -424,7 +424,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   }
   if (verdict.checker == "linearizable" && accepts_every_cas(report.operations)) {
     return "No compare-and-set was ever declined. Either the system ignores the condition, "
-           "`client.cas` sends {from} in a field that it does not know, or its refusals look like "
+           "`client.cas` sends it in a field or header that the system does not know, or refusals "
+           "look like "
            "successes. Over HTTP, name the field that shows success in `client.cas_answer`.";
   }
   const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);

@@ -177,6 +177,9 @@ std::string loss_headline(const Verdict& verdict, std::uint64_t lost) {
                      has_keys ? "writes" : "elements");
 }
 
+// A script names its violations as it likes, so "lost" need not mean what it does elsewhere.
+bool is_scripted(const Verdict& verdict) { return verdict.checker == "judge"; }
+
 // Empty where the first step says it.
 std::string headline_of(const Verdict& verdict, const BrokenProperties& evidence) {
   const Finding& first = evidence.findings.front();
@@ -206,6 +209,9 @@ std::string counts_in_all(const BrokenProperties& evidence) {
 
 Sentence why_certain(const Verdict& verdict, const BrokenProperties& evidence) {
   const auto& [property, count] = evidence.counts.front();
+  if (is_scripted(verdict)) {
+    return "The script's `check_history` reported this. In total: " + counts_in_all(evidence) + ".";
+  }
   if (property == "limit") {
     return {"All requests of the main phase count, including those made during faults."};
   }
@@ -341,8 +347,10 @@ std::string drawn_finding(const BrokenProperties& evidence) {
 void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
                       const Report& report, Chapter& chapter) {
   const Finding& first = evidence.findings.front();
-  chapter.headline = headline_of(verdict, evidence);
-  chapter.likely_cause = likely_cause_of(evidence, verdict.checker);
+  if (!is_scripted(verdict)) {
+    chapter.headline = headline_of(verdict, evidence);
+    chapter.likely_cause = likely_cause_of(evidence, verdict.checker);
+  }
   chapter.operations = operations_of(first);
   const bool tells_loss = first.property == "lost" && evidence.reads_are_projected;
   if (tells_loss && !first.operations.empty() && has_times(first.operations.front())) {
@@ -394,7 +402,7 @@ void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
     explain_skewed_write(first, *report.record, chapter);
     note_unstated_convergence(verdict, first, *report.record, chapter);
   }
-  draw(evidence, report, chapter);
+  if (!is_scripted(verdict)) draw(evidence, report, chapter);
   // What was seen inside the nodes of a simulation stands before what clients saw of it.
   DetailSection inside{"The internal state of the nodes"};
   for (std::size_t i = evidence.counts.size(); i < verdict.reasons.size(); ++i) {

@@ -12,6 +12,8 @@ report='report_violation("bad", "it is bad", run.operations[1])'
 run 0 '' 'function check_history() end'
 run 1 '' "function judge(one) return one.reply.json end function check_history(run) $report end"
 run 1 '' "function check_history(one) return one.type end function judge(run) check_history(run.operations[1]) $report end"
+run 1 '' 'function check_history(run) for i = 1, 2 do report_violation("lost", "the game is over", run.operations[i]) end end'
+expect_no_output 'acknowledged|No client removed'
 run 2 '' 'function check_history() return "twice" end'
 expect_output 'returned .twice.'
 run 2 'report_unknown("twice")' 'function check_history() end'
