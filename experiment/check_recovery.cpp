@@ -118,6 +118,27 @@ bool ends_throttled(std::span<const Operation> operations) {
                              is_throttled);
 }
 
+void excuse_lost_quorum(Verdict& verdict, const RunRecord& record) {
+  if (!record.recovery || !record.recovery->needs_operator || !may_have_lost_quorum(record)) return;
+  excuse(verdict, {UnknownCause::no_recovery, awaits_operator},
+         "the system may have lost its quorum, after which its manifest says that it needs an "
+         "operator");
+}
+
+bool damages_data(const FaultRecord& fault) {
+  const FaultDescription* const known = find_fault(fault.kind);
+  return known != nullptr && known->use == FaultUse::unpromised;
+}
+
+// Like an exit, that is a proper reaction, unless the system is meant to repair itself.
+bool may_refuse_damaged_files(const NodeName& node, const RunRecord& record) {
+  return record.plan.has_own_manifest() && !record.simulation &&
+         std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+           return fault.took_effect && fault.family == to_string(FaultFamily::disk) &&
+                  damages_data(fault) && std::ranges::count(fault.targets, node) > 0;
+         });
+}
+
 void excuse_starvation(Verdict& verdict, const RunRecord& record) {
   if (!record.recovery || record.recovery->starvation.empty()) return;
   excuse(verdict, {UnknownCause::no_recovery},
@@ -180,10 +201,6 @@ std::string doubt_about(const PendingChange& pending, const RunRecord& record) {
   }
   const auto is_other_down = [&](const NodeRecord& node) {
     return node.name != pending.node && !node.down_at_end.empty();
-  };
-  const auto damages_data = [](const FaultRecord& fault) {
-    const FaultDescription* const known = find_fault(fault.kind);
-    return known != nullptr && known->use == FaultUse::unpromised;
   };
   if (!record.recovered || std::ranges::any_of(record.nodes, is_other_down) ||
       std::ranges::any_of(record.faults, damages_data)) {
@@ -329,11 +346,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
   if (!membership_doubt.empty()) {
     excuse(verdict, {UnknownCause::no_recovery, "membership"}, membership_doubt);
   }
-  if (recovery.needs_operator && may_have_lost_quorum(record)) {
-    excuse(verdict, {UnknownCause::no_recovery, awaits_operator},
-           "the system may have lost its quorum, after which its manifest says that it needs an "
-           "operator");
-  }
+  excuse_lost_quorum(verdict, record);
   const bool is_only_unserved = recovery.failed_starts.empty() && recovery.not_listening.empty();
   if (is_only_unserved) blame_setup(verdict, recovery.setup_doubt);
   if (is_only_unserved && may_be_empty && recovery.without_updates.empty()) {
@@ -427,6 +440,11 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
                             "or sparse, unless the pattern captures another number; log and flush "
                             "every change, or use `catch_up.command`",
                             replica.node, *replica.position, goal));
+    } else if (may_refuse_damaged_files(replica.node, record)) {
+      add_doubt(verdict, {UnknownCause::no_recovery},
+                fmt::format("{} stayed at {}, and {}, but a fault had damaged its files, so it may "
+                            "have stopped on purpose",
+                            replica.node, *replica.position, goal));
     } else if (replica.reported > *wait.began + wait.timeout / 10) {
       add_doubt(
           verdict, {UnknownCause::no_recovery},
@@ -447,6 +465,7 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
     add_doubt(verdict, {UnknownCause::untried_rule}, wait.setup_doubt);
   }
   blame_setup(verdict, wait.setup_doubt, suspect_setup);
+  excuse_lost_quorum(verdict, record);
   excuse_starvation(verdict, record);
   if (wait.missed_lines) {
     excuse(

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "checkers/strings.hpp"
 #include "harness/run/service.hpp"
@@ -72,7 +73,8 @@ std::optional<NodeName> sole_writer(const FaultRecord& fault, Writes writes, Wri
   return was_disturbed ? std::nullopt : std::optional(node);
 }
 
-void warn_of_kinds_that_never_hit(RunRecord& record) {
+// In a live run, a kind that never found the leader has not tested what the plan asked for.
+void review_kinds_that_never_hit(RunRecord& record, std::vector<FaultRecord>& changed) {
   std::map<std::string, const FaultRecord*> missed;
   for (const FaultRecord& fault : record.faults) {
     if (!fault.asked_kind.empty()) missed[fault.asked_kind] = &fault;
@@ -84,6 +86,12 @@ void warn_of_kinds_that_never_hit(RunRecord& record) {
         "no {} fault is known to have hit the leader, so they are reported as {}; check that "
         "roles.leader_log in the manifest (leader_log in a compose file) identifies the leader",
         kind, fault->kind));
+    if (record.simulation) continue;
+    for (FaultRecord& miss : record.faults) {
+      if (miss.asked_kind != kind || !std::exchange(miss.took_effect, false)) continue;
+      miss.evidence.insert(miss.evidence.begin(), {"", "it was not known to hit the leader"});
+      changed.push_back(miss);
+    }
   }
 }
 
@@ -118,7 +126,7 @@ std::vector<FaultRecord> review_leader_faults(RunRecord& record,
         {"", fmt::format("it missed the leader, since {} acknowledged all the writes", *writer)});
     changed.push_back(fault);
   }
-  warn_of_kinds_that_never_hit(record);
+  review_kinds_that_never_hit(record, changed);
   return changed;
 }
 

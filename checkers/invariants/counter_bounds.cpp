@@ -63,6 +63,10 @@ class OneCounter {
   void judge() {
     totals_.adds += begun_.size();
     totals_.reads += reads_.size();
+    if (options_.eventual && has_final_attempt_ &&
+        std::ranges::none_of(reads_, [](const Operation* read) { return is_final_read(*read); })) {
+      findings_.leave_open("no final read succeeded, so the final count is unknown");
+    }
     if (!fits()) return;
     ended_ = begun_;
     std::erase_if(ended_, [](const Add& add) { return add.operation->outcome != Outcome::ok; });
@@ -84,6 +88,7 @@ class OneCounter {
 
   void take(const Operation& operation) {
     if (operation.f == "read") {
+      has_final_attempt_ = has_final_attempt_ || is_final_read(operation);
       if (operation.outcome != Outcome::ok) return;
       if (operation.output.is_integer() || operation.output.is_nil()) {
         reads_.push_back(&operation);
@@ -247,6 +252,7 @@ class OneCounter {
   std::vector<Prefix> begun_prefixes_, ended_prefixes_;
   std::vector<Add> open_;
   std::size_t opened_ = 0;
+  bool has_final_attempt_ = false;
 };
 
 class CounterBoundsChecker final : public Checker {

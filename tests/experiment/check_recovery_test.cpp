@@ -93,5 +93,33 @@ TEST(CheckCatchUp, only_a_replica_that_has_stopped_is_a_violation) {
   EXPECT_EQ(validity_with({{"n2", std::nullopt, {}}}), Validity::unknown);
 }
 
+TEST(CheckCatchUp, a_replica_may_wait_for_an_operator) {
+  using std::chrono::seconds;
+  const auto validity_after = [](const char* family, const char* kind,
+                                 std::vector<std::string> targets, bool needs_operator) {
+    RunRecord record;
+    record.plan.target = "./target.toml";
+    for (const char* name : {"n1", "n2", "n3"}) record.nodes.emplace_back().name = name;
+    record.recovery = RecoveryRecord{seconds(60), needs_operator};
+    record.catch_up = CatchUpRecord{seconds(60),
+                                    seconds(10),
+                                    seconds(70),
+                                    CatchUpRecord::Replica{"n1", 500, seconds(9)},
+                                    {{"n2", 120, seconds(4)}}};
+    FaultRecord& fault = record.faults.emplace_back();
+    fault.family = family;
+    fault.kind = kind;
+    fault.targets = std::move(targets);
+    fault.took_effect = true;
+    return check_catch_up(record).value_or(Verdict()).validity;
+  };
+  EXPECT_EQ(validity_after("disk", "disk-flip", {"n2"}, false), Validity::unknown);
+  EXPECT_EQ(validity_after("disk", "disk-flip", {"n3"}, false), Validity::invalid);
+  EXPECT_EQ(validity_after("disk", "disk-full", {"n2"}, false), Validity::invalid);
+  EXPECT_EQ(validity_after("kill", "kill-all", {"n1", "n2", "n3"}, true), Validity::unknown);
+  EXPECT_EQ(validity_after("kill", "kill-all", {"n1", "n2", "n3"}, false), Validity::invalid);
+  EXPECT_EQ(validity_after("kill", "kill-one", {"n2"}, true), Validity::invalid);
+}
+
 }  // namespace
 }  // namespace faultrig

@@ -56,6 +56,12 @@ TEST_F(LeaderFaults, one_that_missed_the_only_writer_has_no_effect) {
   EXPECT_NE(record_.warnings.front().find("roles.leader_log"), std::string::npos);
 }
 
+TEST_F(LeaderFaults, one_without_a_known_leader_has_no_effect) {
+  note_missed_leader(record_.faults.front());
+  EXPECT_FALSE(review([](int tenth) { return tenth % 2 == 0 ? "n1" : "n2"; }).took_effect);
+  EXPECT_EQ(changed_, 1U);
+}
+
 TEST_F(LeaderFaults, it_misses_also_if_the_leader_changed_long_before) {
   EXPECT_FALSE(review([](int tenth) { return tenth < 30 ? "n3" : "n1"; }).took_effect);
 }
