@@ -9,6 +9,7 @@
 
 #include "campaign/grade/check_item.hpp"
 #include "campaign/grade/lab_files.hpp"
+#include "campaign/grade/lab_mistakes.hpp"
 #include "campaign/grade/seed_result.hpp"
 #include "campaign/grade/students_tests.hpp"
 #include "campaign/grade/submission.hpp"
@@ -209,6 +210,12 @@ class OneWork {
       grade.reason = why;
       return true;
     }
+    if (const std::string why = why_item_tests_nothing(item); !why.empty()) {
+      grade.status = ItemStatus::ungraded;
+      grade.reason = not_judged;
+      grade.for_staff.push_back(why);
+      return true;
+    }
     const std::string basis = grade.basis;
     try {
       const ItemRunners ready =
@@ -217,6 +224,8 @@ class OneWork {
       grading.lab_seeds = usable_seeds(order_.lab_seeds);
       grade = check_item(item, ready, usable_seeds(lab_.seeds), grading);
       grade.basis = basis;
+      if (std::string why = why_leader_is_missed(lab_, item); !why.empty())
+        grade.for_staff.push_back(std::move(why));
       // There the kit logs the events, so advice on logging would mislead.
       if (is_mit_lab() && grade.finding == "events are missing") grade.hint = item.hint;
     } catch (const HostCannotRun& error) {
@@ -232,6 +241,8 @@ class OneWork {
       const std::string refusal = sandbox_error_in(error.what());
       if (!refusal.empty()) {
         leave_to_staff(refusal);
+      } else if (const std::string why = why_command_is_wrong(lab_, error.hint); !why.empty()) {
+        leave_to_staff(why);
       } else if (lacks_module(error.hint)) {
         BuiltSubmission in;
         note_missing_module(error.hint, in);

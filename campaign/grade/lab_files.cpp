@@ -28,13 +28,17 @@ namespace {
 namespace fs = std::filesystem;
 
 // All that a plan says but the program, which a lab does not have.
-void understand_plan(const RunPlan& plan) {
+void understand_plan(const RunPlan& plan, const Lab& lab) {
   if (plan.workload.empty()) {
     throw place_of(plan, "run")
         .error("the lab does not specify a workload", "add workload = \"register\" to [run]");
   }
   read_workload(plan);
-  read_faults(plan, scene_before("sim", plan.nodes, sim::sim_cannot));
+  const FaultScene scene = scene_before("sim", plan.nodes, sim::sim_cannot);
+  // A submission's manifest declares no membership changes, operator actions or upgrades.
+  TargetManifest manifest;
+  manifest.leader_event = lab.leader;
+  read_faults(plan, lab.tests ? scene : with_manifest(scene, manifest));
   sim::read_world(plan);
   read_rules(plan.rules, place_of(plan, "check.rules"));  // or every student would be blamed
 }
@@ -124,7 +128,7 @@ Lab find_lab(const std::string& name_or_folder) {
   const bool has_plans = !lab.tests || has_file_ending(lab.tests->file, ".lua");
   for (const LabItem& item : lab.items) {
     for (std::size_t i = 0; has_plans && i < item.plan_count(); ++i)
-      understand_plan(item.plan_at(i));
+      understand_plan(item.plan_at(i), lab);
   }
   if (lab.tests) refuse_unplanted(lab);
   for (const LabProgram& program : lab.programs) {

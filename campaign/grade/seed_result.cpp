@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <ranges>
 #include <string_view>
 #include <vector>
 
 #include "checkers/built_in_checks.hpp"
 #include "experiment/findings.hpp"
+#include "harness/client.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "harness/run/service.hpp"
 #include "nemesis/waits.hpp"
@@ -76,6 +78,15 @@ std::string_view last_words_in(std::string_view death) {
   constexpr std::string_view marker = "; its last words: ";
   const std::size_t at = death.find(marker);
   return at == std::string_view::npos ? "" : death.substr(at + marker.size());
+}
+
+// A student cannot open the logs of the grader's runs.
+std::string last_log_line(const NodeRecord& node) {
+  constexpr std::size_t max_size = 400;
+  for (const std::string& line : std::views::reverse(node.log_tail)) {
+    if (!line.starts_with("faultrig: ")) return "; its log ends with: " + printable(line, max_size);
+  }
+  return "";
 }
 
 // By the messages of Go's runtime and of the kit for goroutines.
@@ -156,6 +167,7 @@ UnexpectedExits unexpected_exits_of(const RunRecord& record) {
     ends.kind = kind_of_end(last_words);
     ends.first = fmt::format("{} exited unexpectedly: {}", node.name,
                              ends.kind.empty() ? std::string_view(first) : last_words);
+    if (!record.simulation && last_words.empty()) ends.first += last_log_line(node);
   }
   return ends;
 }

@@ -61,6 +61,49 @@ points = 10
   EXPECT_EQ(grade.for_staff.size(), 1u);
 }
 
+Result grade_ids(const std::string& command, const std::string& item) {
+  const ScratchFolder folder;
+  for (const char* name : {"lab", "work"}) fs::create_directory(folder.path() / name);
+  folder.write("lab/lab.toml", R"(lab = { name = "ids", seeds = "1..2" }
+run = { workload = "unique_ids", duration_ms = 2000, rate = 20 }
+[[program]]
+file = "ids.py"
+kit = "python"
+command = ["python3", ")" + command +
+                                   R"("]
+[[item]]
+id = "unique"
+points = 10
+)" + item);
+  folder.write("work/ids.py", R"(import faultrig, itertools
+def main(node):
+    numbers = itertools.count()
+    @node.on("generate")
+    def generate(request):
+        node.reply(request, {"type": "generate_ok", "id": f"{node.id}-{next(numbers)}"})
+faultrig.run(main)
+)");
+  return faultrig({"grade", "./lab", "work"}, folder.path());
+}
+
+TEST(MistakeInLab, neither_gives_nor_costs_points) {
+  const auto says = [](const Result& result, const char* text) {
+    return result.output.find(text) != std::string::npos;
+  };
+  EXPECT_TRUE(says(grade_ids("ids.py", "guarantee = 'safe'"), "10 of 10 points"));
+  const Result misspelled = grade_ids("id.py", "guarantee = 'safe'");
+  EXPECT_TRUE(says(misspelled, "10 not graded")) << misspelled.output;
+  EXPECT_TRUE(says(misspelled, "runs `id.py`, but students hand in")) << misspelled.output;
+  const Result undisturbed = grade_ids("ids.py", "guarantee = 'durable'");
+  EXPECT_TRUE(says(undisturbed, "10 not graded")) << undisturbed.output;
+  EXPECT_TRUE(says(undisturbed, "item needs faults")) << undisturbed.output;
+  const Result impossible = grade_ids("ids.py", "guarantee = 'safe'\nnemesis.faults = ['leave']");
+  EXPECT_EQ(impossible.exit_code, 254) << impossible.output;
+  const Result unaimed =
+      grade_ids("ids.py", "guarantee = 'safe'\nnemesis.faults = ['partition-leader']");
+  EXPECT_TRUE(says(unaimed, "does not set `lab.leader`")) << unaimed.output;
+}
+
 TEST(ScratchRooms, of_killed_graders_are_removed_and_no_others) {
   const ScratchFolder folder;
   const char* const usual = std::getenv("TMPDIR");
