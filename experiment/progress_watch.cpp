@@ -267,9 +267,19 @@ std::vector<NodeName> ProgressWatch::healthy_majority(Time now) const {
   return {};
 }
 
+// A node that has left and stopped is like one that is down: a majority of all nodes is still a
+// majority of the members. After `leave-isolated`, nobody knows who the members are.
+bool ProgressWatch::are_missing_members_down() const {
+  const auto is_running = [this](const NodeName& node) {
+    return cluster_->status(node).state == NodeState::running;
+  };
+  return std::ranges::none_of(injector_->outside(), is_running) &&
+         std::ranges::count(injector_->records(), "leave-isolated", &FaultRecord::kind) == 0;
+}
+
 // Whether the active faults do nothing but keep other nodes away from the majority.
 bool ProgressWatch::has_harmless_faults(const std::vector<NodeName>& majority) const {
-  if (!injector_->unsettled().empty()) return false;
+  if (!injector_->unsettled().empty() && !are_missing_members_down()) return false;
   if (supervisor_ != nullptr && supervisor_->has_corrupted_data()) return false;
   return std::ranges::all_of(injector_->records(), [&](const FaultRecord& fault) {
     const FaultDescription* const kind = fault.ended ? nullptr : find_fault(fault.kind);

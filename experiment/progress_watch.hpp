@@ -80,6 +80,7 @@ class ProgressWatch final : public RunObserver {
   // Whether no fault can excuse a lack of progress: the active ones only cut off at most half of
   // the nodes or stop nodes outside `majority`, no data is corrupted and no node is waiting to
   // rejoin.
+  bool are_missing_members_down() const;
   bool has_harmless_faults(const std::vector<NodeName>& majority) const;
   // Restarts the deadline by which a client must be served, and clears the counts of unserved
   // requests.

@@ -147,7 +147,14 @@ bool StruckMembers::is_to_be_member(const NodeName& node) const {
         injections_, [&](const auto& entry) { return (entry.second.*names).contains(node); });
   };
   if (says(&Injection::out)) return false;
-  return node != newcomer_ || !has_begun_ || says(&Injection::in);
+  if (node != newcomer_ || !has_begun_ || says(&Injection::in)) return true;
+  // Two members always remain, so the third must be back before another can leave. Stored
+  // simulations replay without this.
+  const bool is_needed =
+      cluster_.nodes().size() == 3 && !traits_of(cluster_.backend()).is_simulated;
+  return is_needed && std::ranges::any_of(injections_, [](const auto& entry) {
+           return !entry.second.out.empty() || !entry.second.renewed.empty();
+         });
 }
 
 bool StruckMembers::is_to_be_renewed(const NodeName& node) const {

@@ -314,7 +314,7 @@ std::vector<FaultDescription> memberships() {
   FaultDescription replace = membership(
       "replace", "A node leaves the cluster, and an empty node immediately joins in its place.",
       {"random"});
-  replace.phrases.state = "replaced by an empty one";
+  replace.phrases.state = "removed and added again";
   replace.holds_down = true;
   FaultDescription at_leader =
       membership("leave-isolated",

@@ -7,6 +7,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/run/readiness.hpp"
+#include "harness/run/setup_check.hpp"
 #include "harness/run/supervisor.hpp"
 
 namespace faultrig {
@@ -68,7 +69,10 @@ void RunWatch::begin_phase(RunPhase phase, Time ends) {
   try {
     if (is_due(next_trace_, now, trace_interval)) {
       poll_trace();
-      parts_.injector.tend(now);
+      // Removing the node that is to join later may break the system, so it waits like a fault.
+      const bool awaits_setup = parts_.setup != nullptr && parts_.injector.records().empty() &&
+                                !is_scripted(record_.plan) && parts_.setup->holds_faults(now);
+      if (!awaits_setup) parts_.injector.tend(now);
     }
     if (is_due(next_deaths_, now, deaths_interval)) poll_deaths();
     if (is_due(next_clocks_, now, clocks_interval)) poll_clocks();
