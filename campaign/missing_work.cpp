@@ -222,14 +222,18 @@ struct BackgroundWorkers {
   Value::List links;
 };
 
+void add_service(const Service& service, BackgroundWorkers& workers) {
+  for (NodeName& replica : replica_names(service)) workers.nodes.push_back(std::move(replica));
+  for (const std::string& needed : service.depends_on) {
+    workers.links.emplace_back(fmt::format("{} -> {}", service.name, needed));
+  }
+}
+
 BackgroundWorkers workers_to_restart(const TargetManifest& manifest) {
   BackgroundWorkers workers;
   for (const Service& service : manifest.services) {
-    if (service.is_spared || !is_background_worker(manifest, service)) continue;
-    for (NodeName& replica : replica_names(service)) workers.nodes.push_back(std::move(replica));
-    for (const std::string& needed : service.depends_on) {
-      workers.links.emplace_back(fmt::format("{} -> {}", service.name, needed));
-    }
+    if (!service.is_spared && is_background_worker(manifest, service))
+      add_service(service, workers);
   }
   return workers;
 }
@@ -332,59 +336,47 @@ std::optional<bool> drains_with_clocks_ahead(const Interruptions& before,
   return have_all_left;
 }
 
-// When the newest request that has arrived was sent.
-Time last_progress(const Arrivals& arrivals) {
-  Time last{};
-  for (const Arrivals::Request& request : arrivals.requests) {
-    if (request.arrived) last = request.accepted;
+// Without background workers, the services that call others may do that work themselves.
+BackgroundWorkers possible_lease_holders(const TargetManifest& manifest) {
+  BackgroundWorkers workers = workers_to_restart(manifest);
+  if (!workers.nodes.empty()) return workers;
+  for (const Service& service : manifest.services) {
+    if (!service.is_spared && !service.depends_on.empty() && service.node.failures.restarts)
+      add_service(service, workers);
   }
-  return last;
+  return workers;
 }
 
-// The nodes that call other services, and were killed after the work had last made progress. A new
-// process that does no work may be waiting for the lease of its predecessor.
-std::vector<NodeName> restarted_in_vain(const RunRecord& record, const Arrivals& arrivals,
-                                        const TargetManifest& manifest) {
-  const Time stopped = last_progress(arrivals);
-  const bool has_workers = !workers_to_restart(manifest).nodes.empty();
-  std::set<NodeName> nodes;
-  for (const FaultRecord& fault : record.faults) {
-    if (!fault.took_effect || (fault.family != "kill" && fault.family != "power") ||
-        fault.started < stopped)
-      continue;
-    for (const NodeName& node : fault.targets) {
-      const Service* const service = service_of_node(manifest, node);
-      if (service != nullptr &&
-          (has_workers ? is_background_worker(manifest, *service) : !service->depends_on.empty()))
-        nodes.insert(node);
-    }
-  }
-  return {nodes.begin(), nodes.end()};
+// A short run that shows whether the work goes on after these faults. If so, no lease holds it up.
+bool survives(const Interruptions& faults, const RunPlan& plain,
+              const MissingWorkControls::MakeRun& make) {
+  RunPlan plan = measuring_plan(plain, faults.healed + load_after_restart);
+  plan.fault_script = faults.script;
+  const Trial control = make(std::move(plan), faults.purpose);
+  if (!is_complete(control)) return false;
+  const Arrivals arrivals = arrivals_in(control);
+  return arrivals.max_length > 0 && !arrivals.has_stopped();
 }
 
-// Restarts the nodes, and returns whether all work then stops until the clocks are set ahead.
-bool resumes_with_clocks_ahead(const std::vector<NodeName>& nodes, const RunRecord& record,
-                               const Arrivals& original, const RunPlan& plain,
-                               const MissingWorkControls::MakeRun& make) {
-  const Duration stopped = last_progress(original) - record.ready.value_or(Time{});
-  const Interruptions restart{
-      {},
-      std::clamp(std::chrono::ceil<milliseconds>(stopped), recovery_period, min_fault_period),
-      ordinary_lease,
-      "that restarts the workers, and then lets their leases expire"};
-  const auto control = run_with_clocks_ahead(restart, nodes, plain, make);
+// Returns whether the faults stop all work for longer than an ordinary lease, even across a
+// restart, and it then resumes, at the latest once the clocks are ahead.
+bool resumes_after_long_lease(Interruptions faults, const std::vector<NodeName>& nodes,
+                              const RunPlan& plain, const MissingWorkControls::MakeRun& make) {
+  faults.purpose = "that kills the workers, and then lets their leases expire";
+  const auto control = run_with_clocks_ahead(faults, nodes, plain, make);
   if (!control) return false;
-  bool has_resumed = false;
+  const Time restarted = control->jumped - faults.wait + recovery_period;
+  Time stopped{}, resumed = Time::max();
   for (const Arrivals::Request& request : control->arrivals.requests) {
     if (!request.arrived) continue;
-    if (*request.arrived >= control->jumped) {
-      has_resumed = true;
-    } else if (*request.arrived > control->jumped - ordinary_lease + recovery_period ||
-               request.accepted > control->jumped - ordinary_lease) {
-      return false;
+    if (*request.arrived <= restarted) {
+      stopped = std::max(stopped, *request.arrived);
+    } else {
+      resumed = std::min(resumed, *request.arrived);
     }
   }
-  return has_resumed;
+  return resumed != Time::max() &&
+         (resumed >= control->jumped || resumed - stopped > ordinary_lease);
 }
 
 // Returns the warning about a one-shot job if the work stopped with it, before any fault.
@@ -472,15 +464,18 @@ std::string MissingWorkControls::cause_of_stall(const Trial& trial, const RunPla
                                                 const MakeRun& make) {
   const RunRecord& record = trial.run.record;
   if (!is_job_workload(record.plan) || record.plan.workload_options.has("within_ms")) return "";
-  const Arrivals arrivals = arrivals_in(trial);
-  const std::vector<NodeName> nodes = restarted_in_vain(record, arrivals, manifest);
-  if (nodes.empty()) return "";
-  if (!has_exclusive_lease_)
+  const BackgroundWorkers workers = possible_lease_holders(manifest);
+  if (record.faults.empty() || workers.nodes.empty()) return "";
+  const Interruptions kills = kills_while_busy(workers);
+  if (!survives_kills_) survives_kills_ = survives(kills, plain, make);
+  if (*survives_kills_) return "";
+  if (!has_exclusive_lease_) {
     has_exclusive_lease_ =
-        resumes_with_clocks_ahead(nodes, record, arrivals, plain, noting_clock_jumps(make));
+        resumes_after_long_lease(kills, workers.nodes, plain, noting_clock_jumps(make));
+  }
   if (!*has_exclusive_lease_) return untested_lease(manifest, "`workload.within_ms`");
-  return "a restarted worker seems to wait for its predecessor's lease, since the work in a "
-         "control run resumed once its clocks were 13 hours ahead; shorten the lease, or set "
+  return "the work seems to wait for a lease that was not released, since it also stopped in a "
+         "control run, and resumed when enough time had passed; shorten the lease, or set "
          "`workload.within_ms`";
 }
 
@@ -539,15 +534,11 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   if (std::string cause = finished_worker(trial.run.record, arrivals); !cause.empty()) return cause;
   const std::lock_guard lock(mutex_);
   const bool has_stalled = arrivals.has_stopped() && !arrivals.has_lost_elements;
-  if (has_stalled) {
-    std::string cause = cause_of_stall(trial, plain, manifest, make);
-    if (!cause.empty()) return cause;
-  }
   if ((may_have_pages || arrivals.has_only_one()) && has_stalled) {
     if (!is_cap_.contains(arrivals.max_length)) {
       is_cap_[arrivals.max_length] = length_after_restart(trial, arrivals, plain, make).is_same;
     }
-    if (!is_cap_.at(arrivals.max_length)) return "";
+    if (!is_cap_.at(arrivals.max_length)) return cause_of_stall(trial, plain, manifest, make);
     if (arrivals.has_only_one()) {
       return "only one request took effect, as in a control run with a restart; check that each "
              "has its own idempotency key, and that `client.read` returns all rows";
@@ -563,6 +554,7 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
         "it does",
         counted(arrivals.max_length, "element"));
   }
+  if (has_stalled) return cause_of_stall(trial, plain, manifest, make);
   if (may_have_pages && arrivals.has_lost_elements && analyze_history(trial, may_be_last_page)) {
     if (!shows_last_page_) shows_last_page_ = shows_last_page(plain, make);
     if (*shows_last_page_) {

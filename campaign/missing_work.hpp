@@ -10,6 +10,9 @@
 //   behind this time, a second run kills the workers while they are busy. The rows that remain in
 //   an eventual invariant get the same experiment. If no control run can set the clocks, as
 //   on a backend without clock faults, a worker's missing jobs stay unconfirmed.
+// - One lease holds up all work, and a kill or a lost reply has left it behind. Kills of the busy
+//   workers then stop the work too, until the clocks are set ahead. A short run with only the kills
+//   comes first, since most workers survive them.
 //
 // Updates that a system refuses after healing have a harmless cause too: it may be full, or its
 // credentials may have expired. It then stops accepting them without the faults as well.
@@ -18,7 +21,7 @@
 // their own findings are not reported.
 //
 // Cost: for a campaign, up to two runs for each length at which a list stops, one for the last
-// page, two for leases, two for remaining rows, and one for each error with which updates are
+// page, four for leases, two for remaining rows, and one for each error with which updates are
 // refused.
 #pragma once
 
@@ -60,7 +63,7 @@ class MissingWorkControls {
  private:
   // Does the work of `harmless_cause` for refused updates, by repeating the run without faults.
   std::string cause_of_refusals(const Trial& trial, const RunPlan& plain, const MakeRun& make);
-  // The same for work that has stopped although a worker was restarted. The caller holds `mutex_`.
+  // The same for work that has stopped altogether. The caller holds `mutex_`.
   std::string cause_of_stall(const Trial& trial, const RunPlan& plain,
                              const TargetManifest& manifest, const MakeRun& make);
   // The same for the rows that remain in an eventual invariant.
@@ -78,6 +81,7 @@ class MissingWorkControls {
   std::optional<bool> has_long_lease_;       // unset until a control run has decided it
   std::optional<bool> has_exclusive_lease_;  // likewise, for one that holds up all work
   std::optional<bool> has_leased_rows_;      // likewise, for the rows of eventual invariants
+  std::optional<bool> survives_kills_;       // likewise
   int lease_runs_ = 0;
   bool has_set_clocks_ = false;  // in any control run
   // Maps an error, without its digits, to the error with which the control run's updates were

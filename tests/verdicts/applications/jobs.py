@@ -12,6 +12,7 @@ from urllib.request import urlopen
 from web import serve
 
 known, due, done, lock = set(), {}, [], threading.Lock()
+scheduler = {"locked_until": 0}
 
 
 def call(path):
@@ -40,6 +41,11 @@ def broker(_, path):
             jobs = [job for job in due if due[job] <= time.time()][:1]
             due.update({job: time.time() + float(sys.argv[2]) for job in jobs})
             return 200, jobs
+        if path in ("/lock", "/unlock"):
+            is_free = path == "/unlock" or scheduler["locked_until"] <= time.time()
+            if is_free:
+                scheduler["locked_until"] = time.time() + 600 if path == "/lock" else 0
+            return 200, is_free
         _, verb, job = path.split("/")
         print(verb, job, file=journal)
         apply(verb, int(job))
@@ -52,6 +58,9 @@ def work(mode):
         if mode == "exits-after-a-second" and first_job and time.monotonic() > first_job + 1.2:
             sys.exit(12)
         try:
+            if mode == "takes-a-lock" and not call("/lock"):
+                time.sleep(0.2)
+                continue
             jobs = call("/take")
             reached = time.monotonic()
             for job in jobs:
@@ -68,6 +77,8 @@ def work(mode):
                     call(f"/effect/{job}")
                 if count != 3 or mode != "interrupted-after-effect":
                     call(f"/ack/{job}")
+            if mode == "takes-a-lock":
+                call("/unlock")
             if not jobs or mode == "slow":
                 time.sleep(0.2)
         except OSError as error:

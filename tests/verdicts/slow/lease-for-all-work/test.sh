@@ -3,4 +3,4 @@
 # shellcheck source=/dev/null
 . applications/functions.sh
 restarted_worker 2 singleton
-expect_output 'predecessor.s lease'
+expect_output 'a lease that was not released'
