@@ -226,13 +226,14 @@ void TomlTable::expect_only_tables(const std::vector<std::string>& known) const 
 const TomlTable& TomlTable::table(const std::string& name) const {
   static const TomlTable empty;
   if (const auto at = tables.find(name); at != tables.end()) return at->second;
+  const auto path = options.table().empty() ? name : options.table() + "." + name;
   if (const auto at = lists.find(name); at != lists.end()) {
     throw at->second.front().options.error("", fmt::format("`{}` may be given only once", name),
-                                           fmt::format("write [{}]", name));
+                                           fmt::format("write [{}]", path));
   }
   if (options.has(name)) {
     throw options.error(name, fmt::format("`{}` must be a table", name),
-                        fmt::format("write [{}]", name));
+                        fmt::format("write [{}]", path));
   }
   return empty;
 }

@@ -58,6 +58,7 @@ bool is_unreadable_response(std::string_view error) {
 }
 
 std::string_view error_for_users(std::string_view error) {
+  if (error.ends_with("\\n")) error.remove_suffix(2);  // the escaped end of a response's body
   const bool is_crash =
       error_prefix(error) == error_name(static_cast<std::int64_t>(ErrorCode::crash));
   const std::string_view text = strings::trim(error.substr(error_prefix(error).size()), ": ");

@@ -201,6 +201,8 @@ std::string general_advice(const std::string& error, const std::string& operatio
   if (error_prefix(error) == "not-supported" || (operation == "cas" && says("unknown command"))) {
     return fmt::format("Add `unsupported = [\"{}\"]` at the top of the manifest.", operation);
   }
+  if (says("Unknown database") || (says("database \"") && says("does not exist")))
+    return "Check `client.database`, or create that database in the setup.";
   if (says(std::strerror(ECONNREFUSED))) return "Check the port that the clients use.";
   if (transport_failure_of(error) == TransportFailure::timed_out) {
     return "Check `client.protocol` and the port, or allow more time with --timeout.";

@@ -69,6 +69,7 @@ struct ClientRun {
   std::optional<bool> has_snapshot_isolation;
   bool has_response = false;         // some server has sent some client a byte of its protocol
   std::string likely_cause;          // a hint to print if no server ever responds; may be empty
+  int closes_after_handshake = 0;    // before that, by servers that had asked for a certificate
   bool lists_failed_work = false;    // in the latest list, some element has only a row that failed
   bool has_read_empty_list = false;  // some server has sent `[]`
   std::vector<MarkedRow> marked_rows;  // those that were left out of the latest list

@@ -371,11 +371,13 @@ class MysqlSession final : public SqlSession {
   }
 
   void note_failed_login(const std::string& node) const {
-    constexpr unsigned denied[] = {1044, 1045, 1698}, insecure_transport = 3159;
+    constexpr unsigned denied[] = {1044, 1045, 1698}, insecure_transport = 3159, host_denied = 1130;
     const unsigned number = ::mysql_errno(connection_);
     const std::string text = ::mysql_error(connection_);
     if (number == insecure_transport) {
       settings_.run->note_rejection("cannot connect to", node, text, how_to_enable_tls);
+    } else if (number == host_denied) {
+      settings_.run->note_failed_login(node, text, "that a user may connect from any host ('%')");
     } else if (std::ranges::count(denied, number) > 0) {
       settings_.run->note_failed_login(
           node, text, "`client.user`, `client.password`, and whether the server requires TLS");

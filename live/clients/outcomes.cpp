@@ -153,6 +153,11 @@ OutcomeTable mysql_outcomes() {
       {"1290", ResponseClass::refused, "MySQL manual, Server Error Message Reference: --read-only"},
       {"1836", ResponseClass::refused,
        "MySQL manual, Server Error Message Reference: read-only mode"},
+      {"1093", ResponseClass::refused, rolled_back},  // these five have the general state HY000
+      {"1111", ResponseClass::refused, rolled_back},
+      {"1267", ResponseClass::refused, rolled_back},
+      {"1364", ResponseClass::refused, rolled_back},
+      {"1366", ResponseClass::refused, rolled_back},
       {"3819", ResponseClass::refused, "MySQL manual, CHECK Constraints: the statement fails"},
       {"45000", ResponseClass::refused, "MySQL manual, SIGNAL Statement: a user-defined exception"},
       {"40003", ResponseClass::unknown, "SQL standard: statement completion unknown"},

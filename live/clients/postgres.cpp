@@ -124,8 +124,7 @@ class PostgresSession final : public SqlSession {
     if (!is_verified) refuse_tls(address, TlsError("this libpq does not use OpenSSL", ""));
     ::PQsetErrorVerbosity(connection_, PQERRORS_DEFAULT);
     ::PQsetnonblocking(connection_, 1);
-    ::PQsetNoticeProcessor(
-        connection_, [](void*, const char*) {}, nullptr);
+    ::PQsetNoticeProcessor(connection_, [](void*, const char*) {}, nullptr);
     if (isolation_.empty()) co_return;
     node_ = name_of_server(place_, settings_, address);
     try {
@@ -252,6 +251,9 @@ class PostgresSession final : public SqlSession {
       settings_.run->note_failed_login(node, fatal);
     } else if (::PQconnectionNeedsPassword(connection_) != 0) {
       settings_.run->note_failed_login(node, "it requires a password");
+    } else if (const std::string reply = line_from("received invalid response"); !reply.empty()) {
+      settings_.run->note_rejection("cannot connect to", node, reply,
+                                    "check `client.protocol` and the port");
     }
     if (!fatal.empty()) {
       socket_.hang_up();

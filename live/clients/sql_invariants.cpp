@@ -131,8 +131,15 @@ bool grades_every_row(const std::string& sql, const Value& row) {
   static const LogExpression filter(R"(\b(where|having|join|except|intersect)\b)");
   const std::string text = strings::lower_case(sql);
   const std::string columns = text.substr(0, find_keyword(text, "from"));
-  return !row.as_list().empty() && row.as_list().back().kind() == Value::Kind::boolean &&
-         strings::contains_any(last_column(columns), {"=", "<", " > ", ")>"}) &&
+  if (row.as_list().empty()) return false;
+  // MySQL has no Booleans, and a number may also come from a condition within a function or a CASE.
+  static const LogExpression comparison(R"(^[^()]*(\([^()]*\)[^()]*)*[=<>])");
+  const Value& grade = row.as_list().back();
+  const std::string column(last_column(columns));
+  const bool is_bit = (grade == Value(0) || grade == Value(1)) && comparison.matches_line(column) &&
+                      !strings::contains_any(column, {"case", "->"});
+  return (grade.kind() == Value::Kind::boolean || is_bit) &&
+         strings::contains_any(column, {"=", "<", " > ", ")>"}) &&
          (!filter.matches_line(text) ||
           (strings::contains(columns, "count(") && !strings::contains(text, "having")));
 }

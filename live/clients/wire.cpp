@@ -138,6 +138,16 @@ asio::awaitable<std::string_view> ClientConnection::read() {
     run.transcriber.note_read(place_.worker, bytes);
     co_return bytes;
   }
+  // Some servers reject a client's certificate without an alert. A client knows its peer's
+  // signature algorithms only from a request for a certificate.
+  constexpr int min_closes = 5;
+  if (tls_ != nullptr && !run.has_response && was_closed(error) && is_connected_ &&
+      ::SSL_get_sigalgs(tls(), -1, nullptr, nullptr, nullptr, nullptr, nullptr) > 0 &&
+      ++run.closes_after_handshake >= min_closes && run.suspects_setup()) {
+    constexpr const char* cause =
+        "it asks for a client certificate, and then closes the connection";
+    refuse_tls(TlsError(cause, tls_hint(cause)));
+  }
   // Many TLS servers respond to plain text by closing the connection.
   if (may_lack_tls && was_closed(error) && is_connected_ && run.suspects_setup()) {
     const bool speaks_tls = co_await peer_speaks_tls();

@@ -181,7 +181,11 @@ std::string describe_total_failure(std::span<const Operation> operations) {
       return "No request could be sent, because the server responded: " +
              shown(error.substr(at, error.find('\n', at) - at));
     }
+    const bool was_never_sent = std::ranges::all_of(operations, [](const Operation& operation) {
+      return code_of(operation) == word_of(TransportFailure::not_sent);
+    });
     return "No request was answered: " + counts_of(unanswered) +
+           (was_never_sent ? "; the last error was " + shown(error) : "") +
            (was_always_closed ? "; check `client.protocol` and the port with faultrig try" : "");
   }
   std::vector<std::string> errors = frequent_errors(operations);
