@@ -124,7 +124,8 @@ class PostgresSession final : public SqlSession {
     if (!is_verified) refuse_tls(address, TlsError("this libpq does not use OpenSSL", ""));
     ::PQsetErrorVerbosity(connection_, PQERRORS_DEFAULT);
     ::PQsetnonblocking(connection_, 1);
-    ::PQsetNoticeProcessor(connection_, [](void*, const char*) {}, nullptr);
+    ::PQsetNoticeProcessor(
+        connection_, [](void*, const char*) {}, nullptr);
     if (isolation_.empty()) co_return;
     node_ = name_of_server(place_, settings_, address);
     try {
