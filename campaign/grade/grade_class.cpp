@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
 #include <memory>
 #include <optional>
 #include <set>
@@ -156,7 +157,12 @@ class ClassRun {
       const auto last = last_lines(judged.file.parent_path() / "output.txt", 1);
       const std::string why = last.empty() ? fmt::format("exit code {}", ended.exit_code) : last[0];
       const bool is_machine = ended.exit_code == static_cast<int>(ExitCode::environment);
-      const bool goes_on = !judged.is_late && !is_machine && !give_up_item(judged, why);
+      constexpr int by_signal = 128;
+      const bool is_own_bug =
+          ended.exit_code == by_signal + SIGSEGV || ended.exit_code == by_signal + SIGBUS ||
+          ended.exit_code == by_signal + SIGILL || ended.exit_code == by_signal + SIGFPE;
+      const bool goes_on =
+          !judged.is_late && !is_machine && !is_own_bug && !give_up_item(judged, why);
       if (goes_on) return start(ended.number);
       const GradingAbortCause late =
           lab_.tests ? GradingAbortCause::late_tests : GradingAbortCause::late;

@@ -57,8 +57,8 @@ void Simulation::note_sent(Packet& packet) {
                               packet.kind == PacketKind::request ||
                               packet.kind == PacketKind::reply;
   if (messages_ == nullptr || !says_something) return;
-  const std::string& from =
-      packet.kind == PacketKind::request ? packet.message.src : names_[packet.from];
+  const bool is_from_node = packet.from < names_.size();  // and not from a client or a service
+  const std::string& from = is_from_node ? names_[packet.from] : packet.message.src;
   packet.seen =
       messages_->sent({from, packet.message.dest, now_, std::nullopt, false, packet.message});
 }

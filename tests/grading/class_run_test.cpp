@@ -44,6 +44,10 @@ TEST(ClassRun, blames_work_that_twice_fills_the_memory_of_its_grader) {
   EXPECT_EQ(grade.items.at(0).for_staff.size(), 2u);
 }
 
+TEST(ClassRun, blames_no_work_for_a_crash_of_its_grader) {
+  EXPECT_EQ(grade_by("kill -SEGV $$").items.at(0).status, ItemStatus::ungraded);
+}
+
 TEST(ClassRun, blames_no_work_for_what_the_machine_refused) {
   const Grade grade = grade_by("echo there is no room; exit 3");
   EXPECT_EQ(grade.items.at(0).status, ItemStatus::ungraded);

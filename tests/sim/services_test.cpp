@@ -1,6 +1,7 @@
 // Nodes of a simulation and the services of a Maelstrom network.
 #include <gtest/gtest.h>
 
+#include "harness/run/message_log.hpp"
 #include "tests/sim/world_support.hpp"
 
 namespace faultrig::sim {
@@ -33,6 +34,16 @@ TEST(SimulatedServices, a_node_asks_and_is_answered) {
             (std::vector<std::string>{R"(lin-kv {"in_reply_to":1,"type":"write_ok"})",
                                       R"(lin-kv {"in_reply_to":2,"type":"read_ok","value":7})"}));
   EXPECT_EQ(world.simulation->messages(), (MessageCounts{0, 4, 0}));
+}
+
+TEST(SimulatedServices, are_named_as_senders_in_the_message_log) {
+  std::vector<std::string> answers;
+  MessageLog log(Time::max());
+  World world(writes_and_reads(answers));
+  world.simulation->note_messages(log);
+  world.pass(milliseconds(50));
+  ASSERT_FALSE(log.messages().empty());
+  EXPECT_EQ(log.messages().back().from + " " + log.messages().back().to, "lin-kv n1");
 }
 
 TEST(SimulatedServices, a_cut_link_cuts_them_off) {
