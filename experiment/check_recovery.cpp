@@ -218,6 +218,18 @@ std::string doubt_about(const PendingChange& pending, const RunRecord& record) {
       key);
 }
 
+// A new build that rejects its command line has not looked at the old data.
+bool rejects_new_arguments(const FailedStart& failed, const RunRecord& record) {
+  const auto node = std::ranges::find(record.nodes, failed.node, &NodeRecord::name);
+  if (node == record.nodes.end() || !node->version.starts_with("new (")) return false;
+  const std::string log = strings::lower_case(
+      fmt::format("{} {}", fmt::join(failed.log, " "), fmt::join(node->log_tail, " ")));
+  return strings::contains_any(
+      log, {"usage: ", "usage of ", " for flag ", "flag provided but", "unknown flag",
+            "unknown option", "unrecognized option", "unrecognized arguments", "no such option",
+            "unexpected argument", "illegal option", "invalid option"});
+}
+
 Verdict verdict_on(const CrashList& failures, std::string_view checker, std::string procedure) {
   Verdict verdict;
   verdict.checker = checker;
@@ -347,6 +359,11 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     excuse(verdict, {UnknownCause::no_recovery, "membership"}, membership_doubt);
   }
   excuse_lost_quorum(verdict, record);
+  if (std::ranges::any_of(recovery.failed_starts, [&](const FailedStart& failed) {
+        return rejects_new_arguments(failed, record);
+      })) {
+    blame_setup(verdict, "the new build seems to reject its command line; check [upgrade]");
+  }
   const bool is_only_unserved = recovery.failed_starts.empty() && recovery.not_listening.empty();
   if (is_only_unserved) blame_setup(verdict, recovery.setup_doubt);
   if (is_only_unserved && may_be_empty && recovery.without_updates.empty()) {

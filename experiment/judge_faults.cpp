@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "checkers/built_in_checks.hpp"
@@ -89,6 +90,22 @@ void judge_families(const RunRecord& record, Verdict& verdict) {
                 fmt::format("no {} fault took effect: {} injected, the last was {} ({}): {}",
                             family, struck, last->kind, last->detail, last_evidence(*last)));
     }
+  }
+}
+
+// The manifest defines these, so one that never works is no chance that another kind makes up for.
+void judge_user_defined_kinds(const RunRecord& record, Verdict& verdict) {
+  if (record.simulation || is_scripted(record.plan) || !verdict.reasons.empty()) return;
+  for (const char* kind : {"operator", "upgrade"}) {
+    auto faults = record.faults | std::views::reverse |
+                  std::views::filter([&](const FaultRecord& one) { return one.kind == kind; });
+    if (std::ranges::count(record.plan.faults, kind) == 0 || faults.empty() ||
+        std::ranges::any_of(faults, &FaultRecord::took_effect)) {
+      continue;
+    }
+    add_doubt(verdict, {UnknownCause::fault_without_effect, faults.front().family},
+              fmt::format("no {} fault took effect: the last was {}: {}", kind,
+                          faults.front().detail, last_evidence(faults.front())));
   }
 }
 
@@ -198,6 +215,7 @@ Verdict judge_faults(const RunRecord& record) {
              (requires_all_faults(record.plan) ||
               std::ranges::none_of(record.faults, &FaultRecord::took_effect))) {
     judge_families(record, verdict);
+    judge_user_defined_kinds(record, verdict);
   }
   const auto took_effect = std::ranges::count_if(record.faults, &FaultRecord::took_effect);
   verdict.statistics = {{"struck", std::to_string(record.faults.size())},

@@ -167,8 +167,9 @@ class RunInProgress {
     const std::chrono::duration<double> more =
         *record_.main_ended - *record_.ready - plan_.duration;
     record_.warnings.push_back(fmt::format(
-        "the main phase continued for {:.1f} s, waiting for a {} fault to take effect{}",
-        more.count(), waited_for_, was_in_vain ? ", but none did" : ""));
+        "the main phase continued for {:.1f} s, waiting for {} {} fault to take effect{}",
+        more.count(), waited_for_.find_first_of("aeiou") == 0 ? "an" : "a", waited_for_,
+        was_in_vain ? ", but none did" : ""));
   }
 
   void note(const Event& event) {

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -243,6 +244,7 @@ std::vector<std::string> Local::remarks() {
 
 // An upgraded node keeps its network, clock and folders.
 void Local::plan_upgrade() {
+  expect_new_build(plan_, manifest_, all_places_, bin_);
   for (NodeProgram& newer :
        node_programs(upgraded_plan(plan_, manifest_), manifest_, all_places_, bin_)) {
     expect_new_files(programs_.at(newer.name), newer, manifest_);
@@ -313,8 +315,9 @@ std::optional<ActionResult> Local::action_result(int id) {
     return ActionResult{false,
                         fmt::format("no result within {} s", single_attempt_timeout.count())};
   }
-  const std::vector<std::string> lines = last_lines(action.log, 1);
-  return ActionResult{status.how == "exit 0", lines.empty() ? "" : lines.back()};
+  const bool has_succeeded = status.how == "exit 0";
+  const std::vector<std::string> lines = last_lines(action.log, has_succeeded ? 1 : 3);
+  return ActionResult{has_succeeded, fmt::to_string(fmt::join(lines, " "))};
 }
 
 void Local::start(const NodeName& node) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 
@@ -42,9 +43,32 @@ RunPlan upgraded_plan(const RunPlan& plan, const TargetManifest& manifest) {
 void expect_new_files(const NodeProgram& old_program, const NodeProgram& new_program,
                       const TargetManifest& manifest) {
   expect_executable(new_program, manifest);
-  for (std::size_t i = 0; i < old_program.words_within.size(); ++i) {
-    expect_new_file(old_program.words_within[i], new_program.words_within.at(i), manifest);
+  const auto words =
+      old_program.words_within.empty() ? &NodeProgram::command : &NodeProgram::words_within;
+  // The old command may have got a launcher in front of it.
+  const std::vector<std::string>&old_words = old_program.*words, &new_words = new_program.*words;
+  for (std::size_t i = 1; i <= std::min(old_words.size(), new_words.size()); ++i) {
+    expect_new_file(old_words[old_words.size() - i], new_words[new_words.size() - i], manifest);
   }
+}
+
+void expect_new_build(const RunPlan& plan, TargetManifest manifest,
+                      const std::vector<NodePlace>& places, const std::filesystem::path& programs) {
+  // A runner's command holds the files too, but it writes them only at the first start.
+  manifest.files.clear();
+  for (Service& service : manifest.services) service.node.files.clear();
+  const RunPlan upgraded = upgraded_plan(plan, manifest);
+  const auto is_same = [](const NodeProgram& one, const NodeProgram& other) {
+    return one.command == other.command && one.environment == other.environment;
+  };
+  if (build_name(plan, manifest) == build_name(upgraded, manifest) ||
+      !std::ranges::equal(node_programs(plan, manifest, places, programs),
+                          node_programs(upgraded, manifest, places, programs), is_same)) {
+    return;
+  }
+  throw UsageError("[upgrade] changes no node's command or environment",
+                   "it does not affect [[node.files]], so let the option choose between two files",
+                   manifest.file);
 }
 
 std::string build_name(const RunPlan& plan, const TargetManifest& manifest) {

@@ -2,10 +2,13 @@
 // upgraded node is the node of another plan.
 #pragma once
 
+#include <filesystem>
 #include <string>
+#include <vector>
 
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
+#include "live/node_commands.hpp"
 #include "live/spawn/wire.hpp"
 
 namespace faultrig::live {
@@ -17,6 +20,10 @@ RunPlan upgraded_plan(const RunPlan& plan, const TargetManifest& manifest);
 // Throws EnvironmentError if the new build lacks a program or file that the old one has.
 void expect_new_files(const NodeProgram& old_program, const NodeProgram& new_program,
                       const TargetManifest& manifest);
+
+// Throws UsageError if [upgrade] has new values that reach no node.
+void expect_new_build(const RunPlan& plan, TargetManifest manifest,
+                      const std::vector<NodePlace>& places, const std::filesystem::path& programs);
 
 // Describes a build by the values that the plan gives to the options of [upgrade]: "etcd =
 // /opt/3.5/etcd".

@@ -281,6 +281,11 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
       !report.record->simulation && report.record->plan.has_own_manifest()) {
     chapter.suggestions.emplace_back("First check the requests with faultrig try.");
   }
+  if (lacks_faults && !verdict.reasons.empty() &&
+      strings::contains_any(verdict.reasons.front(), {": failed: ", "known to hit the leader"})) {
+    chapter.suggestions.emplace_back("Check what the manifest says about this fault.");
+    return;
+  }
   // More requests would not change what these runs have shown.
   const bool has_symptom =
       verdict.why == WhyUnknown{UnknownCause::no_success, "final read"} ||

@@ -65,6 +65,40 @@ TEST_F(Operations, a_missing_new_build_is_an_error_before_the_run) {
   EXPECT_NE(result_.output.find("cannot upgrade to"), std::string::npos) << result_.output;
 }
 
+TEST_F(Operations, mistakes_in_an_upgrade_are_not_blamed_on_the_system) {
+  const auto run_with = [this](const std::string& node) {
+    scratch_.write("target.toml",
+                   "name = 'two'\nworkloads = ['register']\noptions.build = 'v1'\n"
+                   "upgrade.build = 'v2'\nrecovery.within = '2s'\n" +
+                       node);
+    scratch_.write("plan.toml",
+                   "[run]\nnodes = 1\nduration_ms = 2000\nsettle_ms = 1000\n" + step("upgrade"));
+    result_ = faultrig({"run", "./target.toml", "--plan", "plan.toml"}, scratch_.path());
+  };
+  const std::string arguments =
+      "'{bin}/raft_kv', '--node', '{node}', '--peers', '{peers}', '--data', '{data}']\n";
+  scratch_.write("v1", "exec \"$@\"");
+  run_with("node.command = ['sh', '{manifest}/{build}', " + arguments);
+  expect_exit(3);
+  scratch_.write("v2", "echo 'unknown option --peers'; exit 2");
+  run_with("node.command = ['sh', '{manifest}/{build}', " + arguments);
+  expect_exit(2);
+  expect_in("report.html", "reject its command line");
+  scratch_.write("v2", "echo 'cannot read this format of the log'; exit 2");
+  run_with("node.command = ['sh', '{manifest}/{build}', " + arguments);
+  expect_exit(1);
+  run_with("node.files = [{ path = 'build', text = '{build}' }]\nnode.command = [" + arguments);
+  expect_exit(254);
+}
+
+TEST_F(Operations, actions_that_never_work_are_not_hidden_by_stops) {
+  run_wrapped("[[operator]]\nname = 'nothing'\ncommand = ['false']",
+              "seed = 1\n[nemesis]\nfaults = ['operator', 'stop']\nfirst_ms = 200\ninterval_ms = "
+              "200\nduration_ms = 200\n");
+  expect_exit(2);
+  expect_in("report.html", "o operator fault took effect");
+}
+
 TEST_F(Operations, an_action_reaches_a_node_that_is_cut_off) {
   run_wrapped("[[operator]]\nname = 'ask'\nrequest = { type = 'no_such_request' }",
               step("partition-one", "targets = ['n1']") + step("operator", "targets = ['n1']"));
