@@ -151,7 +151,7 @@ bool StruckMembers::is_to_be_member(const NodeName& node) const {
   // Two members always remain, so the third must be back before another can leave. Stored
   // simulations replay without this.
   const bool is_needed =
-      cluster_.nodes().size() == 3 && !traits_of(cluster_.backend()).is_simulated;
+      cluster_.nodes().size() == 3 && !traits_of(cluster_.backend()).is_deterministic;
   return is_needed && std::ranges::any_of(injections_, [](const auto& entry) {
            return !entry.second.out.empty() || !entry.second.renewed.empty();
          });

@@ -8,6 +8,7 @@
 
 #include "checkers/invariants/activity.hpp"
 #include "checkers/kafka/kafka.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/generators/basics.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"
@@ -36,7 +37,8 @@ struct KafkaOptions {
   std::int64_t writes_per_log = 0;  // then a new one takes its place; 0: never
   Duration quiet{};
   bool has_final_reads = true;
-  bool names_several = false;  // logs in a request
+  bool names_several = false;   // logs in a request
+  bool follows_offsets = true;  // polls go by the acknowledged offsets, and page through the logs
 };
 
 // The offset of a log's message number `position`, when `sent` sends have begun. Most programs
@@ -84,6 +86,7 @@ GeneratorPtr kafka_load(const KafkaOptions& options, std::shared_ptr<const Kafka
       const bool is_near = random.chance({9, 10});
       const std::int64_t lowest = is_near ? std::max<std::int64_t>(0, log.sent - near_the_end) : 0;
       const std::int64_t position = random.between(lowest, log.sent);
+      if (!options.follows_offsets) return OperationSpec{"poll", position, key};
       return OperationSpec{"poll", offset_at(position, log.sent, key.as_string(), *known), key};
     }
     ++log.sent;
@@ -122,7 +125,8 @@ FinalPhase final_polls(const KafkaOptions& options, const WorkloadSettings& sett
   phase.is_stale = [known](const Value& log, const Value& messages) {
     return known->ends.contains(log.as_string()) && messages.as_list().empty();
   };
-  phase.steps = [logs = options.logs, nodes = static_cast<std::size_t>(settings.nodes),
+  phase.steps = [logs = options.logs, pages_through = options.follows_offsets,
+                 nodes = static_cast<std::size_t>(settings.nodes),
                  known = std::move(known)](std::size_t place, std::size_t workers) {
     std::set<std::string> names;
     for (std::int64_t log = 1; log <= logs; ++log) names.insert(std::to_string(log));
@@ -140,6 +144,7 @@ FinalPhase final_polls(const KafkaOptions& options, const WorkloadSettings& sett
         polls.push_back(final_poll(name, from));
       }
     }
+    if (!pages_through) return polls;
     const std::vector<OperationSpec> pages = later_pages(*known, workers * max_pages_per_client);
     for (std::size_t page = place; page < pages.size(); page += workers)
       polls.push_back(pages[page]);
@@ -235,6 +240,8 @@ WorkloadMaker read_kafka_workload(const RunPlan& plan) {
   kafka.logs = options.integer("logs");
   kafka.writes_per_log = options.integer("writes_per_log");
   kafka.names_several = options.boolean("several_logs");
+  // A deterministic run keeps the operations that its seed has always given.
+  kafka.follows_offsets = !traits_of(plan.backend).is_deterministic;
   kafka.quiet = read_quiet(options);
   if (plan.has_own_manifest()) kafka.quiet = std::max<Duration>(kafka.quiet, plan.convergence);
   kafka.has_final_reads = read_final_reads(options);

@@ -60,6 +60,7 @@ struct UsedKeys {
   std::set<std::int64_t> unread = {};  // in a long run, retired keys that were not reread yet
   // In `delete`, the values of the keys whose last update was acknowledged; nil after a deletion.
   std::map<Value, Value> expected = {};
+  std::optional<std::int64_t> cold = {};  // is left alone after its first write
 };
 
 // Returns an endless, unpaced generator of reads, writes and cas on a few keys at a time. A key is

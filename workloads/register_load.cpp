@@ -28,6 +28,7 @@ class RegisterLoad : public Generator {
       : options_(options), ledger_(std::move(ledger)), next_key_(options.keys) {
     for (int key = 0; key < options.keys; ++key) live_.push_back(LiveKey{key, 0, 1, std::nullopt});
     if (options.writes_cold_key) cold_ = LiveKey{next_key_++, 0, 1, std::nullopt};
+    if (cold_ && options.reread_after == Duration{}) ledger_->cold = cold_->key;
   }
 
   Offer offer(const GeneratorContext& context) override {
@@ -175,7 +176,8 @@ class RegisterLoad : public Generator {
   std::map<WorkerId, std::int64_t> rereading_;
 };
 
-// The live keys, then its share of the retired ones.
+// The live keys, then its share of the retired ones. Every client reads the cold key, since a node
+// that has restored a snapshot may lack it.
 std::vector<OperationSpec> final_reads_of(const UsedKeys& used, std::size_t place,
                                           std::size_t workers, const Value& mark) {
   std::vector<std::int64_t> keys = used.live;
@@ -184,6 +186,8 @@ std::vector<OperationSpec> final_reads_of(const UsedKeys& used, std::size_t plac
     if (used.kept && !used.kept->has(key, used.begun) && !used.unread.contains(key)) continue;
     if (!std::binary_search(used.live.begin(), used.live.end(), key)) keys.push_back(key);
   }
+  if (used.cold && *used.cold < used.begun && std::ranges::count(keys, *used.cold) == 0)
+    keys.push_back(*used.cold);
   if (keys.empty()) keys = {0};  // nothing was invoked: does anyone answer?
   std::vector<OperationSpec> reads;
   for (const std::int64_t key : keys) reads.push_back({"read", mark, Value(key)});
