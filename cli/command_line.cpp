@@ -413,8 +413,9 @@ int run_command_line(int argc, char** argv) {
     });
     if (refused != 0) return refused;
   }
-  // Found on the PATH it was called by its name alone.
-  if (std::string(argv[0]).find('/') != std::string::npos) {
+  // Found on the PATH it was called by its name alone. Only faultrig itself calls it in libexec.
+  const std::string_view called_as = argv[0];
+  if (called_as.find('/') != called_as.npos && !called_as.ends_with("/libexec/faultrig/faultrig")) {
     selected.run.program = selected.shrink.program = argv[0];
   }
   // CLI11 would refuse the words after -- if the program has had an argument before.

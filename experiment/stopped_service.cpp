@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -236,6 +237,7 @@ void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord
   struct Node {
     bool has_served = false, erred_before_faults = false;
     std::optional<Time> first_success;  // after healing; the rest is counted from then on
+    std::set<std::string> resumed;      // the kinds of update, which may come back one by one
     std::size_t updates = 0, errors = 0;
     int streak = 0, longest_streak = 0;  // of updates without an error
     const Operation* last_error = nullptr;
@@ -252,7 +254,8 @@ void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord
     if (update.invoke_time < *record.connected) continue;
     if (!node.first_success && update.outcome == Outcome::ok)
       node.first_success = update.invoke_time;
-    if (!node.first_success) continue;
+    if (!is_error && is_answered(update)) node.resumed.insert(update.f);
+    if (!node.first_success || !node.resumed.contains(update.f)) continue;
     ++node.updates;
     node.streak = is_error ? 0 : node.streak + 1;
     node.longest_streak = std::max(node.longest_streak, node.streak);

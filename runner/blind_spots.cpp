@@ -255,9 +255,15 @@ void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients) {
   for (const Operation& one : run.history.operations()) {
     if (one.f == "add") failed_attempts[one.input] += one.outcome == Outcome::ok ? 0 : 1;
   }
-  for (const auto& [element, row] : clients.marked_rows) {
+  // If no retry ever gave a row without the mark, all new rows may have it.
+  const bool tells_attempts_apart =
+      std::ranges::any_of(clients.marked_rows, [&](const live::MarkedRow& marked) {
+        return marked.has_unmarked_row && failed_attempts.contains(marked.element);
+      });
+  for (const auto& [element, row, has_unmarked_row] : clients.marked_rows) {
     const auto attempts = failed_attempts.find(element);
-    if (attempts == failed_attempts.end() || attempts->second-- > 0) continue;
+    if (attempts == failed_attempts.end() || (tells_attempts_apart && attempts->second-- > 0))
+      continue;
     return doubt_activity(
         run, fmt::format("request {} has more than one row, and {} may be a duplicate or a failed "
                          "attempt; if such rows are attempts, have `client.read` leave them out",

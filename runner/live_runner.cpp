@@ -98,7 +98,8 @@ class ClientSetupWatch final : public RunObserver {
     clients_.is_setup_suspect = nullptr;
     if (clients_.lists_failed_work) {
       record.warnings.emplace_back(
-          "requests whose only row has a status such as \"failed\" counted as done; if they must "
+          "requests whose only row has a mark such as \"failed\" or \"paid\": false counted as "
+          "done; if they must "
           "succeed, have `client.read` leave such rows out");
     }
     if (clients_.has_response || clients_.likely_cause.empty()) return;

@@ -77,12 +77,20 @@ bool link_fetched_programs(const fs::path& folder, const std::vector<std::string
   return !links.empty();
 }
 
+// MariaDB installs its server as `mysqld` too, but that takes other options.
+bool takes_mariadb_for_mysql(const ProgramLinks& links, const TargetManifest& manifest) {
+  std::error_code missing;
+  return std::ranges::count(manifest.programs.conda, "mysql-server") > 0 &&
+         links.contains("mysqld") &&
+         fs::canonical(links.at("mysqld"), missing).filename() == "mariadbd";
+}
+
 fs::path programs_from_path(const TargetManifest& manifest) {
   const ProgramLinks links = locate_programs(manifest.programs.names, [](const std::string& name) {
     const std::string file = live::find_program(name);
     return file.empty() ? fs::path() : fs::absolute(file);
   });
-  if (links.empty()) return {};
+  if (links.empty() || takes_mariadb_for_mysql(links, manifest)) return {};
   std::string key;
   for (const auto& [name, target] : links) key += fmt::format("{}={}\n", name, target.string());
   fs::path folder = package_folder({fmt::format("path-{:016x}", Random(0).fork(key).next())});

@@ -410,8 +410,8 @@ bool SetupCheck::is_always_rejected(const Kind& kind) const {
 bool SetupCheck::is_evident(const Kind& kind) const {
   const Event& last = kind.rejections.last;
   const int status = http_status_in(last.error.value_or(""));
-  const bool is_redirect_after_form = (status == 302 || status == 303) && first_success_;
-  return is_clear_mistake(last) || is_redirect_after_form || (has_update_ && last.f == "read");
+  const bool is_redirect = ((status >= 301 && status <= 303) || status == 308) && first_success_;
+  return is_clear_mistake(last) || is_redirect || (has_update_ && last.f == "read");
 }
 
 void SetupCheck::poll(Time now, bool has_faults) {

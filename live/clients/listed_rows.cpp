@@ -102,13 +102,14 @@ std::vector<bool> find_failed_attempts(const Value::List& rows, std::string_view
   for (const Value& row : rows) {
     if (!is_failed_attempt(row)) listed.insert(value_at_json_path(row, field));
   }
+  const std::set<std::optional<Value>> unmarked = listed;
   std::vector<bool> is_extra(rows.size());
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (!is_failed_attempt(rows[i])) continue;
     const std::optional<Value> element = value_at_json_path(rows[i], field);
     is_extra[i] = !listed.insert(element).second;
     if (is_extra[i] && uncertain != nullptr && element && !has_certainly_failed(rows[i]))
-      uncertain->push_back({unquoted_integer(*element), rows[i]});
+      uncertain->push_back({unquoted_integer(*element), rows[i], unmarked.contains(element)});
   }
   return is_extra;
 }

@@ -14,6 +14,7 @@ namespace faultrig::live {
 // or a second effect.
 struct MarkedRow {
   Value element, row;
+  bool has_unmarked_row = false;  // of the same element
 };
 
 // Returns the body without the rows whose status says that they failed, where another row has the

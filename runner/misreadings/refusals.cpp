@@ -279,7 +279,9 @@ bool is_empty_result(const Value& result) {
 
 // Returns the marks of reads with a value, and those of most reads that preceded their key's first
 // update and any fault. Without the latter, nothing shows how the server says that it has no value.
-std::optional<std::set<std::string>> usual_marks_of_reads(const InvalidRun& run) {
+// Empty reads that began before the event `since` do not count.
+std::optional<std::set<std::string>> usual_marks_of_reads(const InvalidRun& run,
+                                                          std::int64_t since) {
   std::map<std::optional<Value>, std::int64_t> first_updates;
   for (const Operation& one : run.copy_of_operations()) {
     if (one.f != "read" && one.outcome == Outcome::ok)
@@ -290,14 +292,15 @@ std::optional<std::set<std::string>> usual_marks_of_reads(const InvalidRun& run)
   int early_reads = 0;
   const std::vector<SuccessResponse>& reads = run.responses().at("read");
   const bool has_empty_read_before_faults = std::ranges::any_of(reads, [&](const auto& one) {
-    return run.precedes_faults(one) && is_empty_result(run.operation_of(one).output);
+    const Operation& read = run.operation_of(one);
+    return run.precedes_faults(one) && read.invoked_at >= since && is_empty_result(read.output);
   });
   for (const SuccessResponse& response : reads) {
     const Operation& read = run.operation_of(response);
     const auto first = first_updates.find(read.key);
     if (!is_empty_result(read.output)) {
       usual.merge(marks_of(response.text));
-    } else if (!response.text.empty() &&
+    } else if (!response.text.empty() && read.invoked_at >= since &&
                (run.precedes_faults(response) || !has_empty_read_before_faults) &&
                (first == first_updates.end() || read.invoked_at < first->second)) {
       ++early_reads;
@@ -381,7 +384,14 @@ std::string explain_by_error_codes(const InvalidRun& run) {
 // A proxy sends a 404 of its own while the application is down, and an error may have a null value.
 std::string explain_by_unusual_empty_reads(const InvalidRun& run) {
   if (!run.responses().contains("read")) return "";
-  const std::optional<std::set<std::string>> usual = usual_marks_of_reads(run);
+  // Until an update succeeds, a proxy may still be loading its routes.
+  std::int64_t first_update = INT64_MAX;
+  for (const Operation& one : run.copy_of_operations()) {
+    if (one.f != "read" && one.outcome == Outcome::ok)
+      first_update = std::min(first_update, one.completed_at);
+  }
+  std::optional<std::set<std::string>> usual = usual_marks_of_reads(run, first_update);
+  if (!usual) usual = usual_marks_of_reads(run, 0);
   if (!usual) return "";
   ResponseGroup unusual;
   for (const SuccessResponse& read : run.responses().at("read")) {

@@ -6,6 +6,7 @@ from json_http import serve
 
 mode, lock = sys.argv[1], threading.Lock()
 items, payments, balances = {}, [], [2] * 5
+accepted = set()
 
 
 def bill(element):
@@ -17,7 +18,21 @@ def bill(element):
     return 502 if fails else 200, {}
 
 
+def invoice(element):
+    """Every new invoice is unpaid, and a retry makes a second one."""
+    if not payments:
+        payments.append({"n": 1_000_000, "paid": True})
+    fails = element % 3 == 0 and all(row["n"] != element for row in payments)
+    if fails or element not in accepted:
+        payments.append({"n": element, "paid": False})
+    if not fails:
+        accepted.add(element)
+    return 502 if fails else 200, {}
+
+
 def pay(element):
+    if mode == "one-paid-fixture":
+        return invoice(element)
     if mode in ("attempts", "invoices"):
         return bill(element)
     statuses = [row["status"] for row in payments if row["n"] == element]

@@ -11,6 +11,8 @@ expect_exit 1 "${run[@]}" "${payments[@]}" --set target.mode=buggy
 expect_exit 0 "${run[@]}" "${payments[@]}" --set target.mode=attempts
 expect_exit 2 "${run[@]}" "${payments[@]}" --set target.mode=invoices
 expect_output 'may be a duplicate or a failed attempt'
+expect_exit 2 "${run[@]}" "${payments[@]}" --set target.mode=one-paid-fixture
+expect_output 'may be a duplicate or a failed attempt'
 
 bank=(-w bank --set 'client.read=GET /accounts' --set 'client.answer=*.balance'
   --set workload.total=10 --set workload.within_ms=500 --set workload.max_transfer=1)

@@ -19,4 +19,4 @@ run 1 3s "${counter[@]}" --set target.mode=loses
 # "duplicate": false does not turn a failure into a success.
 run 0 3s --set target.mode=busy
 run 0 3s --set 'client.read=GET /rows' --set 'client.answer=*.n'
-expect_output 'only row has a status such as "failed"'
+expect_output 'only row has a mark such as "failed"'

@@ -11,7 +11,7 @@ mode, name, primary = sys.argv[1:]
 lock, started, rewritten = threading.Lock(), time.monotonic(), set()
 if mode == "recycles":
     threading.Timer(3, os._exit, [0]).start()
-if not Path("started").exists():
+if not Path("started").exists() and mode != "loads-routes":
     mode = "plain"
 Path("started").touch()
 os.makedirs("keys", exist_ok=True)
@@ -22,6 +22,8 @@ def apply(method, key, body):
     value = int(file.read_text()) if file.exists() else None
     if mode == "throttles" and is_starting:
         return 200, {"value": None, "wait": 1}
+    if mode == "loads-routes" and is_starting:
+        return 404, "404 page not found"
     if method == "GET":
         if mode == "starts" and is_starting:
             return 404, "The application is starting"

@@ -12,6 +12,8 @@ PLAN
 run 0 starts
 run 2 deploys
 expect_output 'first update got another response'
+run 2 loads-routes
+expect_output 'first update got another response'
 run 2 throttles
 expect_output 'first update got another response'
 run 2 defers
