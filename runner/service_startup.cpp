@@ -132,9 +132,7 @@ bool ServiceStartup::awaits_supervisor(const Replica& replica) const {
 
 // Others start when it has finished, or else when its time to get ready is up: it may be no job.
 bool ServiceStartup::is_awaited_job(const Replica& replica) const {
-  const TargetManifest& node = replica.service->node;
-  return !node.ready_when_port_accepts && !node.failures.restarts && node.ready_log.empty() &&
-         node.ready_command.empty() && has_dependents(*replica.service);
+  return signals_readiness_by_exit(*replica.service) && has_dependents(*replica.service);
 }
 
 bool ServiceStartup::has_dependents(const Service& service) const {

@@ -384,14 +384,46 @@ std::string protocol_of(const Service& service) {
   return service.node.client.text("protocol", "http");
 }
 
+bool signals_readiness_by_exit(const Service& service) {
+  const TargetManifest& node = service.node;
+  return !node.ready_when_port_accepts && !node.failures.restarts && node.ready_log.empty() &&
+         node.ready_command.empty();
+}
+
+namespace {
+
+// Such a job has finished before the run begins.
+bool is_awaited_job(const TargetManifest& manifest, const Service& service) {
+  return signals_readiness_by_exit(service) &&
+         std::ranges::any_of(manifest.services, [&](const Service& other) {
+           return std::ranges::count(other.depends_on, service.name) > 0;
+         });
+}
+
+// A service that waits for a migration probably uses the database that it has migrated.
+void add_callees(const TargetManifest& manifest, const Service& service,
+                 std::vector<std::string>& callees) {
+  for (const std::string& name : service.depends_on) {
+    const Service& needed = *find_service(manifest, name);
+    if (is_awaited_job(manifest, needed)) {
+      add_callees(manifest, needed, callees);
+    } else if (std::ranges::count(callees, name) == 0) {
+      callees.push_back(name);
+    }
+  }
+}
+
+}  // namespace
+
 std::vector<std::string> service_links(const TargetManifest& manifest) {
   if (std::ranges::none_of(manifest.services, &Service::gets_clients)) return {};
   std::vector<std::string> links;
   for (const Service& service : manifest.services) {
     if (service.gets_clients) links.push_back(fmt::format("{} -> {}", all_clients, service.name));
-    for (const std::string& needed : service.depends_on) {
-      links.push_back(fmt::format("{} -> {}", service.name, needed));
-    }
+    std::vector<std::string> callees;
+    if (!is_awaited_job(manifest, service)) add_callees(manifest, service, callees);
+    for (const std::string& callee : callees)
+      links.push_back(fmt::format("{} -> {}", service.name, callee));
   }
   return links;
 }

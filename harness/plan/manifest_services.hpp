@@ -50,8 +50,10 @@ std::vector<std::string> replicas_among(const std::vector<std::string>& nodes,
 // Returns the protocol for talking to the service: its `client.protocol`, or else "http".
 std::string protocol_of(const Service& service);
 
-// Who calls whom, as in "clients -> api" and "api -> db". Empty if no service is known to get
-// clients, as in a compose file of a database.
+// Whether the service is a one-shot job with no sign of readiness other than its exit.
+bool signals_readiness_by_exit(const Service& service);
+// Who calls whom, as in "clients -> api" and "api -> db", without the jobs that have finished by
+// then. Empty if no service is known to get clients, as in a compose file of a database.
 std::vector<std::string> service_links(const TargetManifest& manifest);
 // Whether the service only calls others: neither clients nor services use it. It may still listen,
 // as for a health check.

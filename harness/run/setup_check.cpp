@@ -410,7 +410,9 @@ bool SetupCheck::is_always_rejected(const Kind& kind) const {
 bool SetupCheck::is_evident(const Kind& kind) const {
   const Event& last = kind.rejections.last;
   const int status = http_status_in(last.error.value_or(""));
-  const bool is_redirect = ((status >= 301 && status <= 303) || status == 308) && first_success_;
+  const bool has_moved = (status == 301 || status == 308) &&
+                         strings::contains(last.error.value_or(""), "redirected to /");
+  const bool is_redirect = has_moved || ((status == 302 || status == 303) && first_success_);
   return is_clear_mistake(last) || is_redirect || (has_update_ && last.f == "read");
 }
 

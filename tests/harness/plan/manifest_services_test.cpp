@@ -25,6 +25,14 @@ std::string refusal_of_services(const std::string& services) {
   return "accepted";
 }
 
+TEST(ManifestServices, a_finished_migration_has_no_links) {
+  const TargetManifest manifest = manifest_with_services(R"(
+services.db.recipe = "pg"
+services.migrate = { command = ["migrate"], restart = false, depends_on = ["db"] }
+services.api = { command = ["api"], port = 80, depends_on = ["migrate"] })");
+  EXPECT_EQ(service_links(manifest), (std::vector<std::string>{"clients -> api", "api -> db"}));
+}
+
 TEST(ManifestServices, clients_use_the_service_that_is_no_dependency) {
   const TargetManifest manifest = manifest_with_services(R"(
 services.db.recipe = "pg"
