@@ -57,6 +57,32 @@ local function judge_refusal(transfers, refused)
   return "wrong refusal", "account " .. refused.request.from .. " had " .. least .. " at least"
 end
 
+-- Whether no other request was under way, and the locks of earlier ones have long been released.
+local function ran_alone(operations, transfer)
+  for _, other in ipairs(operations) do
+    local overlaps = other.started <= transfer.ended and
+      (other.outcome == "info" or other.ended + 0.1 > transfer.started)
+    if other.number ~= transfer.number and overlaps then return false end
+  end
+  return true
+end
+
+-- Returns an aborted transfer that only lacked funds, if no transfer in the run got error 22.
+local function misreported_refusal(run, transfers)
+  if #run.faults > 0 then return end
+  local found = {}
+  for _, operation in ipairs(run.operations) do
+    if operation.type == "transfer" and operation.outcome == "fail" then
+      if operation.error:find("precondition-failed", 1, true) then return end
+      local _, most = bounds(transfers, operation.request.from, operation)
+      if most < operation.request.amount and ran_alone(run.operations, operation) then
+        table.insert(found, operation)
+      end
+    end
+  end
+  return found[3]  -- a single one may have been aborted for another reason
+end
+
 function judge(run)
   local transfers = {}
   for _, operation in ipairs(run.operations) do
@@ -70,5 +96,9 @@ function judge(run)
       name, words = judge_refusal(transfers, operation)
     end
     if name then return accuse(name, words, operation) end
+  end
+  local refused = misreported_refusal(run, transfers)
+  if refused then
+    return accuse("error code", "account " .. refused.request.from .. " had insufficient funds, but the error is not 22", refused)
   end
 end
