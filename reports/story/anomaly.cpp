@@ -467,7 +467,7 @@ class RegisterAnomalyFinder {
         fmt::format("A {} that starts after {} was acknowledged must {} {} or a later value.",
                     reader.f == "cas" ? "compare-and-set" : "read", operation_words(newer),
                     reader.f == "cas" ? "find" : "return", value_words(new_value)));
-    if (missed.was_never_seen && missed.stale_nodes.size() > 1) {
+    if (missed.was_never_seen && !missed.may_be_overwritten && missed.stale_nodes.size() > 1) {
       sentences.push_back(
           fmt::format("No operation ever saw {}, and {} returned older values, so the write may "
                       "have been lost.",
@@ -479,6 +479,7 @@ class RegisterAnomalyFinder {
   // What the rest of the history shows about a write that a read missed.
   struct MissedWrite {
     bool was_never_seen = true;
+    bool may_be_overwritten = false;       // before the read ended
     bool is_lost = true;                   // the write is certainly lost
     std::vector<std::string> stale_nodes;  // the nodes that returned the older value; sorted
   };
@@ -493,6 +494,7 @@ class RegisterAnomalyFinder {
       const bool may_replace = other->outcome != Outcome::fail && written(*other) &&
                                !same(*other, newer) && !precedes(*other, newer);
       if (may_replace) missed.is_lost = false;
+      if (may_replace && began_before_end_of(*other, reader)) missed.may_be_overwritten = true;
       if (other->outcome == Outcome::ok) responding_nodes.insert(other->node);
       const std::optional<Value> value = seen(*other);
       if (!value || same(*other, newer)) continue;

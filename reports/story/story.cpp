@@ -231,13 +231,13 @@ void explain_failed_recovery(const Report& report, Chapter& chapter) {
         "that have the same data. If replicas may take longer, raise `recovery.within`.");
   }
   explain_threads(record, has_subject ? subject->name : "", chapter);
-  if (!has_subject || subject->log_tail.empty()) return;
+  if (!has_subject) return;
+  std::vector<std::string> lines = subject->log_tail;
+  std::erase_if(lines, [](const std::string& line) { return line.starts_with("faultrig: "); });
+  if (lines.empty()) return;
   chapter.excerpt.push_back(subject->log_file + " ends with:");
-  const std::span tail(subject->log_tail);
-  for (const std::string& line : tail.last(std::min(log_lines, tail.size()))) {
-    if (!line.starts_with("faultrig: "))
-      chapter.excerpt.push_back(shown(line, max_reason_size / 4));
-  }
+  for (const std::string& line : std::span(lines).last(std::min(log_lines, lines.size())))
+    chapter.excerpt.push_back(shown(line, max_reason_size / 4));
 }
 
 // Fills in the chapter of `progress` in a live run.
