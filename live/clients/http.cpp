@@ -43,6 +43,7 @@ struct HttpTemplates {
   std::shared_ptr<PageJoiner> pages = std::make_shared<PageJoiner>();  // of all clients
   std::shared_ptr<CasResponses> cas = std::make_shared<CasResponses>();
   std::shared_ptr<OmittedBalances> balances = std::make_shared<OmittedBalances>();
+  std::shared_ptr<OldRowsWithoutField> old_rows = std::make_shared<OldRowsWithoutField>();
   std::shared_ptr<SeenEtags> etags = {};  // only if `cas` uses them
 };
 
@@ -115,6 +116,7 @@ class HttpConversation final : public ProtocolSession {
     const std::string type = body.string_or("type", "");
     const auto found = templates_->requests.find(type);
     if (found == templates_->requests.end()) co_return unsupported_response(body);
+    if (type != "read") templates_->old_rows->note_update();
     const NodeAddress address = client_address(place_, settings_, node);
     const bool is_conditional = type == "cas" && templates_->etags != nullptr;
     if (is_conditional && !templates_->requests.contains("read"))
@@ -461,6 +463,7 @@ class HttpConversation final : public ProtocolSession {
     if (type == "generate" && is_number && (!value.is_integer() || value.to_string() != bare))
       value = std::string(bare);
     if (settings_.workload == "bank") value = templates_->balances->fill_in(value, path);
+    if (type == "read" && reads_whole_list()) value = templates_->old_rows->fill_in(value, path);
     if (std::optional<Value> picked = value_at_json_path(value, path)) {
       if (type == "generate" && picked->kind() == Value::Kind::real)
         return as_written(*picked, text);

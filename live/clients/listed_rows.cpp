@@ -123,6 +123,12 @@ void erase_marked(Value::List& values, const std::vector<bool>& marks, std::size
   values = std::move(rest);
 }
 
+Value row_with_only(std::string_view field, Value value) {
+  const std::size_t dot = field.find('.');
+  if (dot != field.npos) value = row_with_only(field.substr(dot + 1), std::move(value));
+  return Value::map({{std::string(field.substr(0, dot)), std::move(value)}});
+}
+
 }  // namespace
 
 std::string without_failed_attempts(std::string body, std::string_view path,
@@ -203,6 +209,18 @@ Value OmittedBalances::fill_in(const Value& body, std::string_view path) {
       Value::Map fields = row.as_map();
       fields.emplace_back(field, 0);
       row = Value(std::move(fields));
+    }
+  });
+}
+
+Value OldRowsWithoutField::fill_in(const Value& body, std::string_view path) {
+  if (has_sent_update_ && rows_.empty()) return body;
+  return with_edited_rows(body, path, [this](Value::List& rows, std::string_view field) {
+    if (strings::contains(field, "*")) return;
+    for (Value& row : rows) {
+      if (!row.is_map() || value_at_json_path(row, field)) continue;
+      if (!has_sent_update_) rows_.insert(row);
+      if (rows_.contains(row)) row = row_with_only(field, "(an old row without this field)");
     }
   });
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,6 +44,20 @@ class OmittedBalances {
 
  private:
   std::optional<double> total_;
+};
+
+// Reads a list whose old rows lack the element's field, such as fixtures or a design document.
+class OldRowsWithoutField {
+ public:
+  // From now on, a new row without the field makes the list unreadable.
+  void note_update() { has_sent_update_ = true; }
+  // Returns the body with a placeholder for each such row. The workload ignores it as existing
+  // data, and a page keeps its length.
+  Value fill_in(const Value& body, std::string_view path);
+
+ private:
+  bool has_sent_update_ = false;
+  std::set<Value> rows_;
 };
 
 }  // namespace faultrig::live

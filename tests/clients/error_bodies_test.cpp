@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/history/json.hpp"
+#include "live/clients/http_template.hpp"
 #include "live/clients/listed_rows.hpp"
 
 namespace faultrig::live {
@@ -36,6 +38,18 @@ TEST(ErrorBodies, a_row_that_is_not_applied_has_failed_only_beside_applied_ones)
   EXPECT_FALSE(has_failed_row(waiting, "*.n"));
   EXPECT_EQ(without_failed_attempts(R"([{"applied":true,"n":1},{"applied":false,"n":1}])", "*.n"),
             R"([{"applied":true,"n":1}])");
+}
+
+TEST(ErrorBodies, only_rows_from_before_the_first_update_may_lack_the_field) {
+  OldRowsWithoutField rows;
+  const auto read = [&](const char* body) {
+    return value_at_json_path(rows.fill_in(parse_json(body), "*.doc.n"), "*.doc.n");
+  };
+  const Value old_row = read(R"([{"id":"design"}])").value().as_list().at(0);
+  EXPECT_TRUE(old_row.is_string());
+  rows.note_update();
+  EXPECT_EQ(read(R"([{"id":"design"},{"doc":{"n":2}}])"), Value::list({old_row, 2}));
+  EXPECT_EQ(read(R"([{"id":"design"},{"doc":{"m":2}}])"), std::nullopt);
 }
 
 TEST(ErrorBodies, what_has_already_happened_to_a_resource_is_no_duplicate) {

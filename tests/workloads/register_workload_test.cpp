@@ -59,7 +59,11 @@ TEST(RegisterWorkload, TheKeyOfTheFirstWriteIsLeftAloneUntilTheFinalReads) {
   };
   const auto end_of_load = ran.events.begin() + static_cast<std::ptrdiff_t>(ran.main_events);
   EXPECT_TRUE(std::none_of(first + 1, end_of_load, uses_key));
-  EXPECT_TRUE(std::any_of(end_of_load, ran.events.end(), uses_key));
+  std::set<ProcessId> readers;
+  for (const Event& event : std::ranges::subrange(end_of_load, ran.events.end())) {
+    if (uses_key(event)) readers.insert(event.process);
+  }
+  EXPECT_EQ(std::ssize(readers), plan.clients) << "a single node may have lost the key";
 }
 
 TEST(RegisterWorkload, HalfTheWorkersOnlyReadKeysRotateAndValuesAreDistinct) {

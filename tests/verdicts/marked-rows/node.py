@@ -7,6 +7,7 @@ from json_http import serve
 mode, lock = sys.argv[1], threading.Lock()
 items, payments, balances = {}, [], [2] * 5
 accepted = set()
+fixtures = [{"note": "a fixture"}, {"note": "another"}] if mode == "fixtures" else []
 
 
 def bill(element):
@@ -59,7 +60,7 @@ def transfer(source, destination, amount):
 def route(_method, path, body):
     with lock:
         if path == "/payments":
-            return (200, payments[:]) if body is None else pay(body)
+            return (200, fixtures + payments) if body is None else pay(body)
         if path == "/accounts":
             omits = mode != "any-destination"
             rows = [{} if omits and not one else {"balance": one} for one in balances]
