@@ -103,6 +103,13 @@ bool is_invalid_statement(const Event& event) {
                                        "error in your SQL syntax", "Error compiling script"});
 }
 
+// Unlike other rejections, this one does not come from a server that is still starting.
+bool has_moved(const Event& event) {
+  const std::string error = event.error.value_or("");
+  const int status = http_status_in(error);
+  return (status == 301 || status == 308) && strings::contains(error, "redirected to /");
+}
+
 bool is_clear_mistake(const Event& event) {
   return kind_of_failure(event) >= FailureKind::refused || is_invalid_statement(event);
 }
@@ -392,7 +399,7 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
   const bool is_unimplemented = http_status_in(event.error.value_or("")) == 501;
   const bool has_timed_out =
       event.time - rejections.first >=
-          (is_invalid_statement(event) ? short_timeout_ : long_timeout_) ||
+          (is_invalid_statement(event) || has_moved(event) ? short_timeout_ : long_timeout_) ||
       ((is_evident(kind) || is_unimplemented) &&
        event.time - std::max(rejections.first, first_success_.value_or(event.time)) >=
            short_timeout_);
@@ -410,9 +417,7 @@ bool SetupCheck::is_always_rejected(const Kind& kind) const {
 bool SetupCheck::is_evident(const Kind& kind) const {
   const Event& last = kind.rejections.last;
   const int status = http_status_in(last.error.value_or(""));
-  const bool has_moved = (status == 301 || status == 308) &&
-                         strings::contains(last.error.value_or(""), "redirected to /");
-  const bool is_redirect = has_moved || ((status == 302 || status == 303) && first_success_);
+  const bool is_redirect = has_moved(last) || ((status == 302 || status == 303) && first_success_);
   return is_clear_mistake(last) || is_redirect || (has_update_ && last.f == "read");
 }
 
