@@ -413,7 +413,7 @@ std::vector<Trial> ControlRuns::review_findings(Trial& trial) {
 
 std::vector<Trial> ControlRuns::review_hidden_bugs(Trial& trial) {
   const RunRecord& record = trial.run.record;
-  if (!record.plan.has_own_manifest() || !ran_to_completion(trial) || record.interrupted ||
+  if (!record.plan.has_own_system() || !ran_to_completion(trial) || record.interrupted ||
       !has_user_setup(record.plan, runner_.experiment().manifest) || cancellation_.is_requested()) {
     return {};
   }

@@ -13,8 +13,8 @@
 #include "cli/maelstrom_options.hpp"
 #include "cli/resolve/merge.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/compose_name.hpp"
 #include "harness/plan/wrapped_commands.hpp"
-#include "live/compose/compose_name.hpp"
 #include "runner/bundled.hpp"
 
 namespace faultrig {
@@ -32,7 +32,7 @@ std::string beside_suite(const std::string& suite_file, const std::string& word)
 
 std::string from_folder_of(const std::string& suite_file, const std::string& word) {
   const bool is_path =
-      names_manifest(word) || live::names_compose_file(word) || is_script_name(word);
+      names_manifest(word) || names_compose_file(word) || is_script_name(word);
   return is_path ? beside_suite(suite_file, word) : word;
 }
 

@@ -132,7 +132,7 @@ bool damages_data(const FaultRecord& fault) {
 
 // Like an exit, that is a proper reaction, unless the system is meant to repair itself.
 bool may_refuse_damaged_files(const NodeName& node, const RunRecord& record) {
-  return record.plan.has_own_manifest() && !record.simulation &&
+  return record.plan.has_own_system() && !record.simulation &&
          std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
            return fault.took_effect && fault.family == to_string(FaultFamily::disk) &&
                   damages_data(fault) && std::ranges::count(fault.targets, node) > 0;
@@ -277,7 +277,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     const bool has_updates = last_ok.base() != first;
     const std::span<const Operation> unserved(last_ok.base(), operations.end());
     is_slow = may_be_too_slow({operations.begin(), first}, unserved, record.plan.timeout);
-    may_be_empty = record.plan.has_own_manifest() &&
+    may_be_empty = record.plan.has_own_system() &&
                    may_await_items({operations.begin(), last_ok.base()}, unserved);
     verdict.reasons.push_back(fmt::format("the cluster served no {} in the {}",
                                           has_updates ? "final read" : "request", waited));

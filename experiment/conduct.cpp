@@ -367,9 +367,7 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
 
   // These steps build on the observers' results.
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();
-  if (setup && context.folder != nullptr && traits_of(plan.backend).runs_in_namespaces) {
-    note_misplaced_data(*context.folder, manifest, record);
-  }
+  if (setup && context.folder != nullptr) note_misplaced_data(*context.folder, manifest, record);
   if (shared_data) shared_data->note_shared_database(record);
   record.target_summary = manifest.summary;
   for (const std::string& text :

@@ -253,7 +253,7 @@ bool has_led_clients_elsewhere(const std::string& node, std::span<const Operatio
 bool keeps_timing_out(const std::string& node, std::span<const Operation> operations,
                       const RunRecord& record) {
   constexpr std::ptrdiff_t min_timeouts = 5;
-  if (record.simulation || !record.connected || !record.plan.has_own_manifest()) return false;
+  if (record.simulation || !record.connected || !record.plan.has_own_system()) return false;
   return std::ranges::count_if(operations, [&](const Operation& operation) {
            return operation.node == node && operation.invoke_time >= *record.connected &&
                   transport_failure_of(operation.error.value_or("")) == TransportFailure::timed_out;
@@ -346,7 +346,7 @@ std::map<std::string, ReadsOfNode> reads_by_node(std::span<const Operation> oper
 void doubt_unreadable_nodes(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict) {
   constexpr std::size_t min_reads = 5;
-  if (record.simulation || !record.connected || !record.plan.has_own_manifest()) return;
+  if (record.simulation || !record.connected || !record.plan.has_own_system()) return;
   const auto nodes = reads_by_node(operations, *record.connected);
   const auto any_node = [&](bool ReadsOfNode::*property) {
     return std::ranges::any_of(nodes, [&](const auto& one) { return one.second.*property; });
@@ -375,7 +375,7 @@ void doubt_unreadable_nodes(std::span<const Operation> operations, const RunReco
 // servers omit the field for an empty result.
 void doubt_malformed_values(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict) {
-  if (record.simulation || !record.plan.has_own_manifest()) return;
+  if (record.simulation || !record.plan.has_own_system()) return;
   std::map<std::pair<std::string, std::string>, Time> readable_since;  // by node and operation
   std::vector<const Operation*> malformed;
   for (const Operation& operation : operations) {
@@ -404,7 +404,7 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
 
 // An outage beyond `progress.within` that the host may have caused is no anomaly, but no pass.
 void doubt_outage_on_busy_host(const RunRecord& record, Verdict& verdict) {
-  if (!record.plan.has_own_manifest()) return;
+  if (!record.plan.has_own_system()) return;
   for (const std::string& warning : record.warnings) {
     if (warning.starts_with(progress_unchecked) && strings::contains(warning, host_overloaded)) {
       add_doubt(verdict, {UnknownCause::undecided, std::string(checks::progress)}, warning);

@@ -12,6 +12,8 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
+#include "harness/backend_traits.hpp"
+#include "harness/plan/compose_name.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/stored_files.hpp"
 
@@ -84,11 +86,19 @@ bool is_log_file(const fs::path& path) {
          (path.extension() == ".txt" && strings::contains(path.stem().string(), "log"));
 }
 
+// A volume's folder is named after its container and its mount point.
+bool is_volume_for_logs(const fs::path& path) {
+  return strings::contains(path.filename().string() + "_", "_var_log_");
+}
+
+bool has_volumes(const RunPlan& plan) { return names_compose_file(plan.target); }
+
 // Beside a database file elsewhere, empty files are mere markers, and any log is a server's output.
 bool has_data(const fs::path& folder, const TargetManifest& manifest, bool has_database = false) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
        entry.increment(error)) {
+    if (is_volume_for_logs(entry->path())) entry.disable_recursion_pending();
     if (!entry->is_regular_file(error) || !may_hold_data(entry->path().filename())) continue;
     if (has_database && (entry->file_size(error) == 0 || is_log_file(entry->path()))) continue;
     if (!is_from_manifest(entry->path(), manifest)) return true;
@@ -106,6 +116,10 @@ bool had_fault(const RunRecord& record, const char* family, std::size_t min_node
 
 void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest,
                          RunRecord& record) {
+  // The data of a container is on this host if it can lose power.
+  const BackendTraits backend = traits_of(record.plan.backend);
+  if (!backend.runs_in_namespaces && !(backend.runs_in_containers && had_fault(record, "power", 1)))
+    return;
   const auto path_of = [&](const NodeRecord& node, const char* name) {
     return folder.path() / "nodes" / node.name / name;
   };
@@ -130,7 +144,9 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
     for (const NodeRecord& node : record.nodes) inspect(node.name, false);
   }
   if (!record.main_ended || std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
-        return has_data(path_of(node, "data"), manifest);
+        const fs::path shared = path_of(node, "shared");
+        return has_data(path_of(node, "data"), manifest) ||
+               (fs::exists(shared) && has_data(shared, manifest));
       })) {
     return;
   }
@@ -147,8 +163,9 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
     });
   };
   if (had_fault(record, "power", 1) && std::ranges::none_of(record.faults, has_lost_writes)) {
-    record.warnings.emplace_back(
-        "no node has data in {data}, so the power failures acted only as kills");
+    record.warnings.push_back(
+        fmt::format("no node has data in {}, so the power failures acted only as kills",
+                    has_volumes(record.plan) ? "a volume" : "{data}"));
   }
 }
 
@@ -169,9 +186,12 @@ void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement
         shown(record.discarded_file));
   } else if (!is_invalid && record.has_empty_data && record.reads_at_end &&
              had_fault(record, "power", record.nodes.size())) {
-    why =
-        "the system's data outlived a power failure of all nodes, but is not in {data}, the only "
-        "folder that loses unsynced writes; give it {data} as its folder";
+    why = "the system's data outlived a power failure of all nodes, but ";
+    why += has_volumes(record.plan)
+               ? "is not in a volume, and only volumes lose unsynced writes; mount one at its data "
+                 "folder"
+               : "is not in {data}, the only folder that loses unsynced writes; give it {data} as "
+                 "its folder";
   }
   if (why.empty()) return;
   judgement.validity = Validity::unknown;

@@ -142,7 +142,7 @@ std::string obstacle_to_ordered_queue(const RunPlan& plan) {
 }
 
 bool has_linearizable_queue(const RunPlan& plan, const std::vector<std::string>& models) {
-  return plan.workload == "queue" && plan.has_own_manifest() &&
+  return plan.workload == "queue" && plan.has_own_system() &&
          !traits_of(plan.backend).is_simulated && order_promised(models) == "linearizable" &&
          std::ranges::count(models, "redelivery") == 0;
 }
@@ -211,13 +211,13 @@ void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
     return;
   }
   // Each operation of a set or a counter is a transaction on one object.
-  const bool is_strict_object = plan.has_own_manifest() &&
+  const bool is_strict_object = plan.has_own_system() &&
                                 (plan.workload == "set" || plan.workload == "counter") &&
                                 std::ranges::count(models, "strict-serializable") > 0;
   const std::string promise = checks_order_of_transfers(plan, models) || is_strict_object
                                   ? "linearizable"
                                   : order_promised(models);
-  if (plan.workload == "fencing" && plan.has_own_manifest() && promise == "linearizable" &&
+  if (plan.workload == "fencing" && plan.has_own_system() && promise == "linearizable" &&
       !plan.workload_options.has("consistency")) {
     plan.workload_options.set("consistency", promise);
   }
@@ -241,7 +241,7 @@ std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& man
   const std::vector<std::string> models = declared_models(plan, manifest);
   const std::vector<std::string> known = consistency_names();
   const auto model = std::ranges::find_first_of(known, models);
-  if (model == known.end() || !plan.has_own_manifest()) return "";
+  if (model == known.end() || !plan.has_own_system()) return "";
   const bool suits_any_object =
       promise_implies(plan.promise, *model) || unpromised({"linearizable"}, models).empty();
   const auto cannot_test_it = [&](const std::string& workload) {
@@ -259,7 +259,7 @@ std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& man
 }
 
 std::string unchecked_convergence(const RunPlan& plan, const TargetManifest& manifest) {
-  if (plan.convergence.count() == 0 || !plan.has_own_manifest()) return "";
+  if (plan.convergence.count() == 0 || !plan.has_own_system()) return "";
   constexpr std::string_view wait_for_quiet[] = {"set", "counter", "delete"};
   if (plan.convergence < min_convergence && !plan.workload_options.has("quiet_ms") &&
       strings::is_among(plan.workload, wait_for_quiet) && !traits_of(plan.backend).is_simulated) {

@@ -280,7 +280,7 @@ Verdict check_availability(const JudgedRun& run, double asked) {
   std::size_t answered = 0, excused = 0;
   BrokenProperties::Finding worst{"unavailable", "", {}, {}};
   // For a program without a manifest, only successes count, as in Maelstrom.
-  const bool counts_declined = run.record.plan.has_own_manifest();
+  const bool counts_declined = run.record.plan.has_own_system();
   for (const Operation& operation : run.history.operations()) {
     if (operation.outcome == Outcome::ok || (counts_declined && is_declined(operation))) {
       ++answered;

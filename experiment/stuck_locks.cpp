@@ -163,7 +163,7 @@ class WatchedLock {
 void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
                        Verdict& verdict) {
   const RunPlan& plan = record.plan;
-  if (plan.workload != "lock" || record.simulation || !plan.has_own_manifest() ||
+  if (plan.workload != "lock" || record.simulation || !plan.has_own_system() ||
       !plan.workload_script.empty()) {
     return;
   }

@@ -281,7 +281,7 @@ void doubt_reused_etag(JudgedRun& run, const live::ClientRun& clients) {
 
 void warn_of_blind_spots(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
-  if (!plan.has_own_manifest()) return;
+  if (!plan.has_own_system()) return;
   const bool has_registers = plan.workload == "register" || plan.workload == "cache";
   if (has_registers && run.judgement.validity == Validity::unknown) explain_unreadable_key(run);
   if (run.judgement.validity != Validity::valid) return;

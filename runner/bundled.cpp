@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "harness/errors.hpp"
+#include "harness/plan/compose_name.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/secret.hpp"
-#include "live/compose/compose_name.hpp"
 #include "runner/compose_target.hpp"
 #include "runner/program_target.hpp"
 
@@ -55,7 +55,7 @@ TargetManifest find_target(const std::string& name_or_path) {
     load_recipes(manifest, find_recipe);
     return manifest;
   }
-  if (live::names_compose_file(name_or_path)) return manifest_of_compose(name_or_path);
+  if (names_compose_file(name_or_path)) return manifest_of_compose(name_or_path);
   if (names_program(name_or_path)) return manifest_of_program(name_or_path);
   if (name_or_path.find('/') != std::string::npos) refuse_path(name_or_path);
   const auto names = bundled_targets();

@@ -9,11 +9,11 @@
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/node/host_wire.hpp"
+#include "harness/plan/compose_name.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/compose/compose_file.hpp"
-#include "live/compose/compose_name.hpp"
 #include "live/kubernetes/kubernetes_options.hpp"
 #include "runner/acknowledged_leader.hpp"
 #include "runner/backend.hpp"
@@ -157,7 +157,7 @@ void provide_service_programs(RunPlan plan, TargetManifest& manifest) {
 }
 
 ProbedTarget probe_target(const RunPlan& plan) {
-  if (live::names_compose_file(plan.target)) return {{}, live::read_compose_file(plan.target)};
+  if (names_compose_file(plan.target)) return {{}, live::read_compose_file(plan.target)};
   return {manifest_of(plan), std::nullopt};
 }
 

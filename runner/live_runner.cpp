@@ -175,9 +175,9 @@ class LiveRunner final : public InProcessRunner {
     JudgedRun run = judge_run(std::move(record), history_of_run(folder.path()), workload);
     const Options client =
         live::merged_client_options(experiment.manifest.client, plan.client_options);
-    if (plan.has_own_manifest() && client.has("read")) doubt_row_ids(run, workload);
+    if (plan.has_own_system() && client.has("read")) doubt_row_ids(run, workload);
     if (run.judgement.validity == Validity::invalid && client.text("protocol", "") == "http" &&
-        find_workload(plan.workload) != nullptr && plan.has_own_manifest()) {
+        find_workload(plan.workload) != nullptr && plan.has_own_system()) {
       // Some mistakes, such as a wrong column, also show without a transcript.
       std::optional<Transcript> transcript = read_transcript(folder.path());
       if (!transcript && plan.keep_last.count() == 0) transcript.emplace("");

@@ -89,7 +89,7 @@ void tidy_node_data(const RunFolder& folder, const TargetManifest& manifest) {
     const fs::path changes = node.path() / live::node_changes;
     fs::remove_all(changes / live::changes_in_work, ignored);
     remove_empty_folders(changes);
-    for (const fs::path& data : {node.path() / "data", changes}) {
+    for (const fs::path& data : {node.path() / "data", node.path() / "shared", changes}) {
       if (manifest.keeps_data) {
         shrink_files(data);
         continue;

@@ -12,10 +12,10 @@
 
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/compose_name.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "harness/store.hpp"
-#include "live/compose/compose_name.hpp"
 #include "live/host/command_words.hpp"
 #include "runner/output.hpp"
 #include "workloads/workload.hpp"
@@ -32,7 +32,7 @@ bool is_program(const fs::path& path) {
 
 // The command that a target is; empty when it is none.
 std::vector<std::string> command_of(const std::string& target) {
-  if (names_manifest(target) || live::names_compose_file(target)) return {};
+  if (names_manifest(target) || names_compose_file(target)) return {};
   if (target.find('/') != std::string::npos && is_program(target)) return {target};
   std::vector<std::string> words = live::split_command(target).value_or(std::vector<std::string>());
   if (words.size() < 2) return {};

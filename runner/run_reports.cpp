@@ -10,7 +10,6 @@
 #include "checkers/history/http_headers.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "experiment/run_folder.hpp"
-#include "live/compose/compose_name.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "reports/first_screen.hpp"
 #include "reports/html.hpp"
@@ -126,7 +125,7 @@ void say(const Report& report, const OutputOptions& options) {
 }  // namespace
 
 std::string portable_target_name(const RunPlan& plan) {
-  const bool is_path = plan.has_own_manifest() || live::names_compose_file(plan.target);
+  const bool is_path = plan.has_own_system();
   return is_path ? find_target(plan.target).name : plan.target;
 }
 

@@ -120,7 +120,7 @@ bool CartCodec::is_idempotent(const Invocation& invocation) const { return is_re
 
 WorkloadMaker read_cart_workload(const RunPlan& plan) {
   // Replicas need time to converge even if their manifest does not say how much.
-  const bool polls = plan.convergence.count() == 0 && plan.has_own_manifest() &&
+  const bool polls = plan.convergence.count() == 0 && plan.has_own_system() &&
                      !traits_of(plan.backend).is_simulated;
   return [polls, load = read_cart_options(plan.workload_options),
           has_final_reads = read_final_reads(plan.workload_options),

@@ -114,8 +114,8 @@ StaleReads meaning_of_stale_reads(const RunPlan& plan) {
   const Options& options = plan.workload_options;
   if (read_promise(options, Promise::eventual) == Promise::linearizable)
     return StaleReads::forbidden;
-  return plan.has_own_manifest() && !options.has("consistency") ? StaleReads::suspicious
-                                                                : StaleReads::allowed;
+  return plan.has_own_system() && !options.has("consistency") ? StaleReads::suspicious
+                                                              : StaleReads::allowed;
 }
 
 }  // namespace

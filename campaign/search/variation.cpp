@@ -56,7 +56,7 @@ Options& add_probe_fault(RunPlan& plan, const char* kind) {
   Options& step = plan.fault_script.emplace_back("", "nemesis.script");
   step.set("fault", kind);
   step.set("for_ms", plan.duration.count());
-  if (plan.has_own_manifest()) {
+  if (plan.has_own_system()) {
     const milliseconds delay = plan.duration / 4;
     step.set("at_ms", delay.count());
     plan.duration += delay;

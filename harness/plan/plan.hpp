@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "checkers/history/text_lines.hpp"
+#include "harness/plan/compose_name.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/plan/plan_values.hpp"
 
@@ -70,6 +71,8 @@ struct RunPlan : PlanValues {
   bool is_given(PlanMember member) const { return std::ranges::count(given, member) > 0; }
   // Returns whether the target is the path of a user's manifest.
   bool has_own_manifest() const { return names_manifest(target); }
+  // Returns whether the user has set up the system, with a manifest or a compose file.
+  bool has_own_system() const { return has_own_manifest() || names_compose_file(target); }
 };
 
 // The backends for which a plan may have a table of options.

@@ -360,6 +360,18 @@ ComposeContext begin_reading(const std::string& file, const VariableLookup& valu
   return {file, folder, with_env_file(folder, value_of), {}, override_file_of(file)};
 }
 
+// Compose does not print such services, so this takes the file as it was written.
+void note_inactive_services(const YamlTree& source, Services& services) {
+  const YamlTree* const all = source.find("services");
+  if (all == nullptr) return;
+  for (const auto& [name, service] : all->fields) {
+    if (service.find("profiles") == nullptr || services.find(name) != nullptr) continue;
+    services.notes.push_back(fmt::format(
+        "{}:{}: service {} has a profile and is not started; COMPOSE_PROFILES enables profiles",
+        service.is_from_override ? services.override_file : services.file, service.line, name));
+  }
+}
+
 // `root` has no variables left.
 Services services_of(const YamlTree& root, const std::string& project,
                      const std::set<std::string>& unset, ComposeContext& reading) {
@@ -475,6 +487,7 @@ Services read_compose(std::string_view text, const std::string& file,
   };
   fill_in_variables(root, reading, unset);
   Services services = services_of(root, project, unset, reading);
+  note_inactive_services(root, services);
   services.reader = "faultrig's built-in reader";
   return services;
 }
@@ -502,6 +515,7 @@ Services read_with_compose(const ComposeProgram& program, std::string_view text,
   const YamlTree* const name = root.find("name");
   if (name != nullptr && name->text != normalized_project(project)) project = name->text;
   Services services = services_of(root, project, unset, reading);
+  note_inactive_services(source, services);
   services.reader = fmt::format("Docker Compose (version {})", program.version);
   services.compose = compose_command(program, files);
   return services;

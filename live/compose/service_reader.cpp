@@ -51,6 +51,17 @@ ServiceMount mount_from(const YamlTree& place, const std::string& source, const 
       outside != nullptr && (!outside->is_scalar() || reading.flag(*outside, "external"))) {
     reading.note(place, fmt::format("the external volume {} is replaced by an empty one", source));
   }
+  if (const YamlTree* const options = volume->find("driver_opts")) {
+    const YamlTree* const type = options->find("type");
+    mount.is_in_memory = type != nullptr && type->text == "tmpfs";
+    reading.note(place, mount.is_in_memory
+                            ? fmt::format("the tmpfs volume {} is emptied when its container "
+                                          "stops, unless another one mounts it too",
+                                          source)
+                            : fmt::format("`driver_opts` is ignored, so the volume {} is new and "
+                                          "local",
+                                          source));
+  }
   return mount;
 }
 

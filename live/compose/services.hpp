@@ -41,6 +41,7 @@ struct ServiceMount {
   std::string from;  // a volume's name (empty if anonymous), an absolute path, or the content
   std::string to;    // the path in the container
   bool is_read_only = false;
+  bool is_in_memory = false;  // a volume of the type tmpfs
 };
 
 // The lower bound of HealthCheck::healthy_within, which allows for slow hosts.

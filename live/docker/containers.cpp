@@ -50,13 +50,28 @@ Value host_config(const ContainerPlan& plan) {
     mounts.push_back(Value::map({{"Type", "volume"}, {"Target", plan.volume}}));
   for (const std::string& volume : plan.volumes)
     mounts.push_back(Value::map({{"Type", "volume"}, {"Target", volume}}));
+  for (const BindMount& volume : plan.volumes_in_folders) {
+    const Value options = Value::map({{"type", "none"}, {"o", "bind"}, {"device", volume.from}});
+    const Value driver = Value::map({{"Name", "local"}, {"Options", options}});
+    mounts.push_back(Value::map({{"Type", "volume"},
+                                 {"Target", volume.to},
+                                 {"VolumeOptions", Value::map({{"DriverConfig", driver}})}}));
+  }
   if (!mounts.empty()) config.emplace_back("Mounts", Value(std::move(mounts)));
   if (!plan.volumes_from.empty()) config.emplace_back("VolumesFrom", list_of({plan.volumes_from}));
   if (plan.published_port != 0) {
     const Value here = Value::map({{"HostIp", plan.publish_at}, {"HostPort", ""}});
     config.emplace_back("PortBindings", Value::map({{port_key(plan), Value::list({here})}}));
   }
-  config.insert(config.end(), plan.host_settings.begin(), plan.host_settings.end());
+  Value::Map tmpfs;  // it has several sources, but Docker takes the field only once
+  for (const auto& [name, value] : plan.host_settings) {
+    if (name == "Tmpfs") {
+      tmpfs.insert(tmpfs.end(), value.as_map().begin(), value.as_map().end());
+    } else {
+      config.emplace_back(name, value);
+    }
+  }
+  if (!tmpfs.empty()) config.emplace_back("Tmpfs", Value(std::move(tmpfs)));
   return Value(std::move(config));
 }
 

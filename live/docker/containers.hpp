@@ -35,8 +35,10 @@ struct ContainerPlan {
   std::vector<BindMount> binds;
   std::string volume;  // the mount point of a volume that is removed with the container
   std::vector<std::string> volumes;  // further such mount points
-  std::string volumes_from;          // the id of a container whose volumes are seen here as well
-  std::string folder;                // the working directory; if empty, the image's
+  // Such volumes whose files are in a folder of this host, and stay there.
+  std::vector<BindMount> volumes_in_folders;
+  std::string volumes_from;  // the id of a container whose volumes are seen here as well
+  std::string folder;        // the working directory; if empty, the image's
   // The command acts as PID 1 and reaps orphans itself. Otherwise Docker runs its own init first.
   bool is_init = false;
   std::vector<std::string> capabilities;  // in addition to Docker's defaults: "SYS_PTRACE"

@@ -1,11 +1,8 @@
 #include "live/docker/service_containers.hpp"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <set>
 
 #include "harness/crash/crash.hpp"
@@ -19,8 +16,6 @@ namespace faultrig::live {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::uintmax_t largest_copy = std::uintmax_t{256} << 20;
 
 std::vector<std::string> words_of(const Value& config, const char* name) {
   std::vector<std::string> words;
@@ -45,58 +40,14 @@ std::vector<std::string> command_of(const ServicePlan& service, const Value& con
       fmt::format("neither service {} nor its image has a command", service.name));
 }
 
-// With the owners of the files, whom programs inside may need.
-void copy_for_run(const fs::path& from, const fs::path& to, const std::string& who) {
-  std::error_code error;
-  std::uintmax_t bytes = 0;
-  const auto copy_one = [&](const fs::path& source, const fs::path& copy) {
-    struct stat about {};
-    if (::lstat(source.c_str(), &about) != 0) return;
-    if (S_ISDIR(about.st_mode)) {
-      fs::create_directories(copy, error);
-    } else if (S_ISLNK(about.st_mode)) {
-      fs::copy_symlink(source, copy, error);
-    } else if (S_ISREG(about.st_mode)) {
-      bytes += static_cast<std::uintmax_t>(about.st_size);
-      if (bytes > largest_copy) {
-        throw EnvironmentError("cannot copy",
-                               fmt::format("{} for {}: it is larger than {} MiB", from.string(),
-                                           who, largest_copy >> 20),
-                               0, "add :ro to the volume if the service only reads it");
-      }
-      fs::copy_file(source, copy, fs::copy_options::overwrite_existing, error);
-    } else {
-      return;  // sockets and devices are of this machine
-    }
-    if (error) throw EnvironmentError("cannot copy", source.string(), error.value());
-    (void)!::lchown(copy.c_str(), about.st_uid, about.st_gid);
-    if (!S_ISLNK(about.st_mode)) ::chmod(copy.c_str(), about.st_mode & 07777);
-  };
-  copy_one(from, to);
-  if (!fs::is_directory(from, error)) return;
-  for (const auto& entry : fs::recursive_directory_iterator(from, error)) {
-    copy_one(entry.path(), to / entry.path().lexically_relative(from));
-  }
-  if (error) throw EnvironmentError("cannot read", from.string(), error.value());
-}
-
 class ServicePlanner {
  public:
   ServicePlanner(const Services& services, const ClusterParts& parts, const EngineClient& engine,
                  const RunContainers& run, const std::vector<NodePlace>& places)
-      : services_(services), parts_(parts), engine_(engine), run_(run), places_(places) {
-    std::map<std::string, int> users;
-    for (const ServicePlan& service : services.plans) {
-      std::set<std::string> names;
-      for (const ServiceMount& mount : service.mounts) {
-        if (mount.kind == ServiceMount::Kind::volume) names.insert(mount.from);
-      }
-      for (const std::string& name : names) users[name] += service.is_job ? 1 : service.replicas;
-    }
-    for (const auto& [name, count] : users) {
-      if (count > 1 && !name.empty()) shared_.insert(name);
-    }
-  }
+      : services_(services),
+        engine_(engine),
+        run_(run),
+        storage_(services, places, has_disk_faults(parts.plan)) {}
 
   ContainerPlan plan(const ServicePlan& service, const std::string& name, const NodePlace& place) {
     const Image& image = image_of(service);
@@ -116,6 +67,10 @@ class ServicePlanner {
     for (const ServiceMount& mount : service.mounts) {
       add_mount(node, mount, place, name);
       taken.insert(mount.to);
+    }
+    for (const auto& [setting, value] : node.host_settings) {
+      if (setting != "Tmpfs") continue;
+      for (const auto& [path, options] : value.as_map()) taken.insert(path);
     }
     const Value* const volumes = image.config.find("Volumes");
     if (volumes == nullptr || !volumes->is_map()) return node;
@@ -146,6 +101,7 @@ class ServicePlanner {
   }
 
   const std::vector<std::string>& notes() const { return notes_; }
+  const std::vector<SharedDisk>& shared_disks() const { return storage_.shared_disks(); }
 
  private:
   struct Image {
@@ -170,46 +126,27 @@ class ServicePlanner {
     return images_.emplace(service.name, std::move(image)).first->second;
   }
 
-  // A path of the run's own, below the data of the node. It ends with those data, and disk faults
-  // strike it too.
-  fs::path own_path(const NodePlace& place, const std::string& name, const std::string& inside) {
-    std::string flat = name + inside;
-    std::ranges::replace(flat, '/', '_');
-    return place.data() / flat;
-  }
-
+  // Docker copies an image's files into an empty volume when it creates a container. This one is
+  // never started, and comes before the disks are mounted, so that no fault can undo the copy.
   void add_mount(ContainerPlan& node, const ServiceMount& mount, const NodePlace& place,
                  const std::string& name) {
-    fs::path from = mount.from;
-    bool is_read_only = mount.is_read_only;
-    if (mount.kind == ServiceMount::Kind::volume) {
-      const bool is_shared = shared_.contains(mount.from);
-      if (!is_shared && !has_disk_faults(parts_.plan)) {
-        node.volumes.push_back(mount.to);
-        return;
-      }
-      from = is_shared ? own_path(places_.front(), "volume_", mount.from)
-                       : own_path(place, name, mount.to);
-      make_open_folder(from);
-    } else if (mount.kind == ServiceMount::Kind::text) {
-      from = own_path(place, name, mount.to);
-      write_file(from, mount.from);
-    } else if (!fs::exists(from)) {  // Docker makes an empty folder
-      from = own_path(place, name, mount.to);
-      make_open_folder(from);
-    } else if (!is_read_only) {
-      from = own_path(place, name, mount.to);
-      copy_for_run(mount.from, from, "service " + name);
-    }
-    node.binds.push_back({from.string(), mount.to, is_read_only});
+    const fs::path volume = storage_.add_mount(node, name, mount, place);
+    if (volume.empty() || !fs::is_empty(volume)) return;
+    ContainerPlan filler;
+    filler.name = fmt::format("{}-volume-{}", node.name, node.binds.size());
+    filler.image = node.image;
+    filler.command = node.command;
+    filler.labels = node.labels;
+    filler.network = "none";
+    filler.volumes_in_folders = {{volume.string(), mount.to}};
+    Container::create(engine_, filler, fmt::format("the volume {} of {}", mount.to, name));
+    make_open_folder(volume);
   }
 
   const Services& services_;
-  const ClusterParts& parts_;
   const EngineClient& engine_;
   const RunContainers& run_;
-  const std::vector<NodePlace>& places_;
-  std::set<std::string> shared_;         // volumes of several containers
+  ServiceStorage storage_;
   std::map<std::string, Image> images_;  // by service
   std::vector<std::string> notes_;
 };
@@ -285,6 +222,7 @@ ServiceContainers plan_services(const Services& services, const ClusterParts& pa
                             planner.check_of(service)});
   }
   planned.notes = planner.notes();
+  planned.shared_disks = planner.shared_disks();
   return planned;
 }
 

@@ -1,8 +1,5 @@
 // Plans the containers for a compose file's services on our switch: their commands, their mounts
 // and the host names by which they find each other.
-//
-// Every run starts with empty volumes and removes them at the end. A writable folder of this host
-// is copied for the run, so a run never changes the user's files.
 #pragma once
 
 #include <map>
@@ -11,6 +8,7 @@
 
 #include "live/compose/services.hpp"
 #include "live/docker/node_containers.hpp"
+#include "live/docker/service_storage.hpp"
 
 namespace faultrig::live {
 
@@ -26,6 +24,7 @@ struct ServiceContainers {
   NodeContainers nodes;
   std::vector<HealthCheck> checks;  // one for each node, in order
   std::vector<JobContainer> jobs;
+  std::vector<SharedDisk> shared_disks;
   std::vector<std::string> notes;  // for the user
 };
 

@@ -1,6 +1,7 @@
 #include "live/docker/docker_cluster.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -46,6 +47,7 @@ class SwitchedDocker final : public SwitchedCluster, public ServiceCluster {
     runner(node).start();
   }
   int kill(const NodeName& node) override { return runner(node).kill(); }
+  PowerLoss power_off(const NodeName& node) override;
   int pause(const NodeName& node) override { return runner(node).pause(); }
   int resume(const NodeName& node) override { return runner(node).resume(); }
   NodeStatus status(const NodeName& node) override {
@@ -97,6 +99,8 @@ class SwitchedDocker final : public SwitchedCluster, public ServiceCluster {
   TellerContainers tellers_{engine_, logs_, true};
   std::map<MemberChange, std::vector<ContainerPlan>> planned_tellers_;
   std::vector<NodePlace> places_;
+  std::vector<SharedDisk> shared_disks_;  // empty without disk faults
+  std::set<std::string> failed_disks_;    // the names of those that have lost power
   fs::path clock_folder_;
   std::vector<std::string> remarks_;
 };
@@ -129,7 +133,10 @@ SwitchedDocker::SwitchedDocker(const DockerOptions& options, const ClusterParts&
   }
   give_times(parts, planned);
   hold_networks(planned);
-  if (options.has_disk_faults) give_disks(parts, planned);
+  if (options.has_disk_faults) {
+    shared_disks_ = all.shared_disks;
+    give_disks(parts, planned);
+  }
   make_containers(planned);
   order_services(all, parts.folder);
   start_switch(parts.plan, parts.folder);
@@ -221,6 +228,33 @@ void SwitchedDocker::give_disks(const ClusterParts& parts, const NodeContainers&
     const std::string space = running_.at(place.name).holder_process.engine_space();
     node_disks().add(parts.plan, parts.manifest, place.name, place.data(), parts.programs, space);
   }
+  for (const SharedDisk& disk : shared_disks_) {
+    const std::string space = running_.at(*disk.users.begin()).holder_process.engine_space();
+    node_disks().add(parts.plan, parts.manifest, disk.name, disk.folder, parts.programs, space);
+  }
+}
+
+PowerLoss SwitchedDocker::power_off(const NodeName& node) {
+  const auto keeps_running = [&](const NodeName& user) {
+    const NodeState state = runner(user).status().state;
+    return user != node && (state == NodeState::running || state == NodeState::paused);
+  };
+  std::vector<std::string> failing;
+  for (const SharedDisk& disk : shared_disks_) {
+    if (!disk.users.contains(node) || std::ranges::any_of(disk.users, keeps_running)) continue;
+    node_disks().of(disk.name).begin_power_failure();
+    failing.push_back(disk.name);
+  }
+  PowerLoss loss = SwitchedCluster::power_off(node);
+  for (const std::string& name : failing) {
+    const PowerLoss more = node_disks().of(name).fail_power();
+    loss.lost_writes += more.lost_writes;
+    loss.lost_bytes += more.lost_bytes;
+    loss.lost_entries += more.lost_entries;
+    loss.torn = loss.torn || more.torn;
+    failed_disks_.insert(name);
+  }
+  return loss;
 }
 
 void SwitchedDocker::make_containers(const NodeContainers& planned) {
@@ -334,6 +368,13 @@ std::vector<std::string> SwitchedDocker::remarks() {
   std::vector<std::string> all = remarks_;
   const std::vector<std::string> of_clocks = SwitchedCluster::remarks();
   all.insert(all.end(), of_clocks.begin(), of_clocks.end());
+  for (const SharedDisk& disk : shared_disks_) {
+    if (failed_disks_.contains(disk.name)) continue;
+    all.push_back(
+        fmt::format("no fault reached {}, which {} share; it loses unsynced writes only if they "
+                    "lose power together, as with --faults power-all",
+                    disk.name, fmt::join(disk.users, " and ")));
+  }
   for (const NodeName& node : members_) {
     if (services_ == nullptr || listeners_.contains(node) || runner(node).status().how != "exit 0")
       continue;

@@ -207,8 +207,7 @@ std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& rec
   const bool is_about_replicas = pitfall == lost_words ||
                                  pitfall == likely_cause_of(Shape::stale_read) ||
                                  pitfall == likely_cause_of(Shape::value_went_back);
-  const bool may_lack_fsync =
-      pitfall != lost_words && record.plan.has_own_manifest() && had("power");
+  const bool may_lack_fsync = pitfall != lost_words && record.plan.has_own_system() && had("power");
   if (record.nodes.size() > 1 && is_about_replicas && may_lack_fsync) {
     return std::string(pitfall) +
            " A power failure has the same effect on writes without an fsync.";

@@ -101,7 +101,7 @@ std::vector<FalseAlarm> possible_false_alarms(const Report& report, const std::o
   // faultrig's own clients, those of a simulation and of a bundled system, never retry.
   const RunRecord* const record = report.record;
   const bool has_user_clients =
-      record == nullptr || (!record->simulation && (record->plan.has_own_manifest() ||
+      record == nullptr || (!record->simulation && (record->plan.has_own_system() ||
                                                     record->plan.client_options.has("command")));
   if (causes.retry && has_user_clients) {
     alarms.push_back({"Client retries",

@@ -346,7 +346,7 @@ bool shows_separate_nodes(std::span<const Operation> operations, std::string_vie
 
 std::string possible_template_mistake(const Report& report, const Verdict& verdict) {
   if (verdict.validity != Validity::invalid || report.record == nullptr ||
-      report.record->simulation || !report.record->plan.has_own_manifest()) {
+      report.record->simulation || !report.record->plan.has_own_system()) {
     return "";
   }
   const auto saw_no_write = [](const Verdict& one) {

@@ -267,7 +267,7 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
   if (verdict.checker == checks::faults && !lacks_faults) return;
   if (verdict.why == WhyUnknown{UnknownCause::nothing_shown, unchecked_subject}) return;
   if (verdict.checker == checks::activity && report.record->faults.empty() &&
-      report.record->plan.has_own_manifest()) {
+      report.record->plan.has_own_system()) {
     if (!verdict.reasons.empty() && strings::contains(verdict.reasons.front(), " stopped at ")) {
       chapter.suggestions.emplace_back(
           "These requests worked at first, so read the logs from that time.");
@@ -278,7 +278,7 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
     if (strings::contains(advice_on_failures(report.operations), "--faults")) return;
   }
   if (verdict.why.cause == UnknownCause::nothing_shown && chapter.suggestions.empty() &&
-      !report.record->simulation && report.record->plan.has_own_manifest()) {
+      !report.record->simulation && report.record->plan.has_own_system()) {
     chapter.suggestions.emplace_back("First check the requests with faultrig try.");
   }
   if (lacks_faults && !verdict.reasons.empty() &&
@@ -495,7 +495,7 @@ Value faults_value(const Chapter& chapter) {
 }  // namespace
 
 bool has_better_cause(const RunRecord& record) {
-  return !record.hints.empty() && (record.simulation || !record.plan.has_own_manifest());
+  return !record.hints.empty() && (record.simulation || !record.plan.has_own_system());
 }
 
 Story tell(const Report& report) {

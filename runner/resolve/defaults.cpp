@@ -223,7 +223,7 @@ void decide_on_transfers(const TargetManifest& manifest, RunPlan& plan) {
   if (plan.workload != "bank" || options.has("check_transfers")) return;
   const bool has_opted_out = (plan.promise == "none" && plan.is_given(&RunPlan::promise)) ||
                              manifest.promises == std::vector<std::string>{"none"};
-  if (plan.has_own_manifest() && has_user_setup(plan, manifest) && !has_opted_out &&
+  if (plan.has_own_system() && has_user_setup(plan, manifest) && !has_opted_out &&
       plan.promise != "linearizable" && !traits_of(plan.backend).is_simulated &&
       plan.workload_script.empty() && plan.keep_last.count() == 0 &&
       options.boolean("final_reads", true)) {
@@ -243,7 +243,7 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   const bool is_immediate =
       plan.promise == "linearizable" ||
       options.text("consistency", options.text("promise", "")) == "linearizable";
-  const bool is_users_system = plan.has_own_manifest() && has_user_setup(plan, manifest) &&
+  const bool is_users_system = plan.has_own_system() && has_user_setup(plan, manifest) &&
                                !traits_of(plan.backend).is_simulated && !is_immediate &&
                                plan.workload_script.empty();
   // Any queue may delay its items. What lies behind HTTP or a client program may have a cache or a

@@ -13,8 +13,8 @@
 #include <set>
 #include <sstream>
 
+#include "harness/plan/compose_name.hpp"
 #include "harness/store.hpp"
-#include "live/compose/compose_name.hpp"
 #include "live/switch/switch.hpp"
 
 namespace faultrig::live {

@@ -88,6 +88,71 @@ TEST(docker_compose, stores_that_do_not_know_each_other_are_convicted) {
   EXPECT_TRUE(says(result.output, "kv"));
 }
 
+TEST(docker_compose, mounts_are_filled_and_shared_as_under_compose) {
+  FAULTRIG_NEED_STATIC_TARGET();
+  FAULTRIG_NEED_ENGINE(engine);
+  const ScratchFolder scratch;
+  write_image(scratch);
+  scratch.write("image/starts", "xxxx");
+  scratch.write("image/Dockerfile",
+                "FROM scratch\nCOPY raft_kv tell /bin/\nCOPY starts /seeded/\n"
+                "VOLUME /data\n");
+  fs::create_directory(scratch.path() / "spool");
+  // Each job adds one to the count in its folder, and prints it.
+  const auto job = [](const char* name, const char* folder, const char* rest) {
+    return fmt::format("  {}: {{build: image, command: /bin/tell x x {} x done, {}}}\n", name,
+                       folder, rest);
+  };
+  const std::string jobs =
+      job("first", "/project/spool", "volumes: ['.:/project']") +
+      job("second", "/spool",
+          "volumes: ['./spool:/spool'], "
+          "depends_on: {first: {condition: service_completed_successfully}}") +
+      job("seeded", "/seeded", "volumes: ['state:/seeded']") +
+      job("memory", "/seeded",
+          "tmpfs: [/a], volumes: [{type: tmpfs, target: /seeded}, {type: tmpfs, target: /data}]") +
+      "volumes: {state: {}}\n"
+      "x-faultrig: {ask: [kv1, kv2, kv3], protocol: json, port: 7000, "
+      "jobs: [second, seeded, memory]}\n";
+  const Result result = run_compose(scratch, store(true, jobs), {"--faults", "power-one"});
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+  const auto log = [&](const std::string& name) {
+    return read_file(scratch.path() / "runs/latest/nodes" / name / "log.txt");
+  };
+  EXPECT_TRUE(says(log("second"), "start 2 "));
+  EXPECT_TRUE(says(log("seeded"), "start 5 "));
+  EXPECT_TRUE(says(log("memory"), "start 1 "));
+  EXPECT_TRUE(fs::is_empty(scratch.path() / "spool"));
+  EXPECT_TRUE(engine.things().empty());
+}
+
+TEST(docker_compose, power_failures_reach_only_volumes_whose_users_all_fail) {
+  FAULTRIG_NEED_STATIC_TARGET();
+  FAULTRIG_NEED_ENGINE(engine);
+  const ScratchFolder scratch;
+  write_image(scratch);
+  const auto file = [](const char* data) {
+    return fmt::format(
+        "services:\n"
+        "  agent: {{build: image, command: /bin/tell 0.0.0.0 80 /none x, volumes: ['all:/data']}}\n"
+        "  kv: {{build: image, volumes: ['all:/data'], command: '/bin/raft_kv --node kv --peers "
+        "kv=10.77.1.2:7000 --data {} --trace /trace --seed 1'}}\n"
+        "volumes: {{all: {{}}}}\nx-faultrig: {{ask: [kv], protocol: json, port: 7000}}\n",
+        data);
+  };
+  const Result alone = run_compose(scratch, file("/data"), {"--faults", "power-one"});
+  EXPECT_EQ(alone.exit_code, 0) << alone.output;
+  EXPECT_TRUE(says(alone.output, "no fault reached the volume all"));
+
+  const Result together = run_compose(scratch, file("/data"), {"--faults", "power-all"});
+  EXPECT_EQ(together.exit_code, 0) << together.output;
+  EXPECT_EQ(together.output.find("no fault reached"), std::string::npos) << together.output;
+
+  const Result outside = run_compose(scratch, file("/elsewhere"), {"--faults", "power-all"});
+  EXPECT_EQ(outside.exit_code, 2) << outside.output;
+  EXPECT_TRUE(says(outside.output, "outlived a power failure"));
+}
+
 TEST(docker_compose, what_never_gets_ready_is_said_with_its_reason) {
   FAULTRIG_NEED_STATIC_TARGET();
   FAULTRIG_NEED_ENGINE(engine);

@@ -15,3 +15,4 @@ services:
 #= clients protocol: "http"
 #= clients read: "GET /kv/{key}"
 #= clients write: "PUT /kv/{key} {value}"
+#= note 10: service debug has a profile and is not started; COMPOSE_PROFILES enables profiles

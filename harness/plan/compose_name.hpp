@@ -5,10 +5,10 @@
 
 #include "checkers/history/text_lines.hpp"
 
-namespace faultrig::live {
+namespace faultrig {
 
 inline bool names_compose_file(std::string_view target) {
   return has_file_ending(target, ".yaml") || has_file_ending(target, ".yml");
 }
 
-}  // namespace faultrig::live
+}  // namespace faultrig
