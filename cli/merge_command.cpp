@@ -55,7 +55,7 @@ ExitCode merge_command(const MergeFlags& flags) {
   }
   SuiteResults whole = merged(std::move(parts));
   const std::vector<std::string> missing = missing_shards(whole);
-  if (!missing.empty()) {
+  if (!missing.empty() || missing_cells(whole) > 0) {
     whole.exit_code =
         static_cast<int>(worse(static_cast<ExitCode>(whole.exit_code), ExitCode::environment));
   }
@@ -69,6 +69,9 @@ ExitCode merge_command(const MergeFlags& flags) {
   }
   if (!missing.empty()) {
     fmt::print(stderr, "missing: the results of {}\n", words_of_missing(missing));
+  } else if (missing_cells(whole) > 0) {
+    fmt::print(stderr, "missing: {} that no shard ran; give all shards the same --times file\n",
+               counted(missing_cells(whole), "cell"));
   }
   return worse(static_cast<ExitCode>(whole.exit_code), written);
 }

@@ -31,8 +31,7 @@ std::string beside_suite(const std::string& suite_file, const std::string& word)
 }
 
 std::string from_folder_of(const std::string& suite_file, const std::string& word) {
-  const bool is_path =
-      names_manifest(word) || names_compose_file(word) || is_script_name(word);
+  const bool is_path = names_manifest(word) || names_compose_file(word) || is_script_name(word);
   return is_path ? beside_suite(suite_file, word) : word;
 }
 
@@ -73,6 +72,7 @@ PlannedCell plan_combination(const RunFlags& flags) {
   Experiment experiment = resolve_experiment(understood, 1);
   PlannedCell planned;
   planned.backend = traits_of(experiment.plan.backend);
+  planned.has_faults = !fault_words(experiment.plan).empty();
   std::vector<std::string> command = command_of_run(flags);
   command.front() = programs_folder() / "faultrig";
   command.emplace_back("--quiet");
@@ -104,6 +104,10 @@ std::vector<PlannedCell> plan_cells(const Suite& suite, const std::vector<Cell>&
       if (known.size() > kept_simulations) at->second.runner.reset();
     }
     planned.emplace_back(at->second).cell = cell;
+    if (!at->second.has_faults) {
+      MinActivity& minimum = planned.back().cell.expectation.min_activity;
+      minimum.faults = minimum.updates_under_faults = 0;
+    }
   }
   if (refusals.empty()) return planned;
   const std::size_t count = refusals.size();

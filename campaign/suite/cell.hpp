@@ -73,6 +73,7 @@ struct PlannedCell {
   std::uint64_t seed = 0;
   BackendTraits backend = {};                // as resolved
   std::chrono::milliseconds min_duration{};  // the minimum duration of its run; 0 for a simulation
+  bool has_faults = true;                    // as resolved
   // `faultrig run` with the flags of the cell, except for --seed and --runs.
   std::shared_ptr<const std::vector<std::string>> command = {};
   // Null unless forked workers can execute the run, which is much faster than the command.

@@ -194,7 +194,7 @@ SuiteResults merged(std::vector<SuiteResults> parts) {
   whole.builds.assign(builds.begin(), builds.end());
   whole.shards.assign(shards.begin(), shards.end());
   if (has_all) whole.shards.clear();
-  if (missing_shards(whole).empty()) whole.shards.clear();
+  if (missing_shards(whole).empty() && missing_cells(whole) == 0) whole.shards.clear();
   whole.exit_code = exit_code_of(whole);
   return whole;
 }
@@ -215,6 +215,12 @@ std::vector<std::string> missing_shards(const SuiteResults& results) {
     }
   }
   return missing;
+}
+
+std::uint64_t missing_cells(const SuiteResults& results) {
+  if (results.shards.empty() || !results.selection.empty()) return 0;
+  return results.cells_in_suite -
+         std::min<std::uint64_t>(results.cells.size(), results.cells_in_suite);
 }
 
 }  // namespace faultrig

@@ -36,4 +36,8 @@ SuiteResults merged(std::vector<SuiteResults> parts);
 // Returns the shards, such as "hash:3/4", that the results lack; none if the suite is complete.
 std::vector<std::string> missing_shards(const SuiteResults& results);
 
+// Returns how many of the suite's cells are in none of the merged shards, as when balanced shards
+// were given different timings. That is not known if only some cells were selected.
+std::uint64_t missing_cells(const SuiteResults& results);
+
 }  // namespace faultrig

@@ -82,6 +82,21 @@ std::vector<TomlTable> matrices_of(const TomlTable& root, const TomlTable& profi
   return all;
 }
 
+// The axes that some profile changes, by their names in an exception.
+std::vector<std::string> axes_varied_by_profiles(const TomlTable& root) {
+  constexpr std::pair<const char*, const char*> names[] = {
+      {"targets", "target"},   {"plans", "plan"}, {"workloads", "workload"}, {"faults", "faults"},
+      {"backends", "backend"}, {"seeds", "seed"}, {"fresh_seeds", "seed"},   {"options", "cell"}};
+  std::vector<std::string> axes;
+  for (const auto& [name, profile] : root.table("profile").tables) {
+    const TomlTable& matrix = profile.table("matrix");
+    for (const auto& [key, axis] : names) {
+      if (matrix.options.has(key) || matrix.lists.contains(key)) axes.emplace_back(axis);
+    }
+  }
+  return axes;
+}
+
 bool passes(const DeclaredOptions& gate, const std::string& key) {
   const std::string word = gate.text(key);
   if (word == "pass" || word == "fail") return word == "pass";
@@ -382,7 +397,7 @@ class Exception {
   }
   // For one that was about no cell: what it may have meant; empty where it may be for the cells of
   // another profile.
-  std::string doubt(const std::map<std::string, Texts>& axes, bool has_profiles) const {
+  std::string doubt(const std::map<std::string, Texts>& axes, const Texts& varied_axes) const {
     for (const auto& [key, values] : axes) {
       if (!options_.has(key)) continue;
       const std::string value = plain_value(options_.text(key, ""), key);
@@ -393,7 +408,18 @@ class Exception {
                  fmt::format("did you mean `{}`?", nearest))
           .what();
     }
-    return has_profiles ? "" : options_.error("", "this exception matches no cell").what();
+    const bool may_match_in_profile = std::ranges::any_of(
+        varied_axes,
+        [&](const std::string& axis) { return options_.has(axis) || options_.has("cell"); });
+    if (may_match_in_profile) return "";
+    for (const auto& [key, values] : axes) {
+      if (!options_.has(key) || values != Texts{""}) continue;
+      return options_
+          .error(key, "this exception matches no cell",
+                 fmt::format("it can name a {} only if the matrix lists them", key))
+          .what();
+    }
+    return options_.error("", "this exception matches no cell").what();
   }
   std::string skip() const { return options_.text("skip", ""); }
   Expectation apply(const Expectation& before) const { return read_expectation(options_, before); }
@@ -468,7 +494,7 @@ Suite read_suite(std::string_view toml, const std::string& file, const std::stri
   suite.gate = read_gate({gate.plain(), keys.at("gate")});
   const MinActivity floors = read_min_activity(gate.plain(), {});
   for (const TomlTable& matrix : matrices_of(root, chosen)) {
-    add_cells(matrix, run, floors, !root.table("profile").tables.empty(), suite);
+    add_cells(matrix, run, floors, axes_varied_by_profiles(root), suite);
   }
   refuse_twins(suite);
   return suite;
@@ -516,7 +542,7 @@ MinActivity read_min_activity(const Options& options, MinActivity floors) {
 }
 
 void add_cells(const TomlTable& matrix, const TomlTable& run, const MinActivity& floors,
-               bool has_profiles, Suite& suite) {
+               const Texts& varied_axes, Suite& suite) {
   const DeclaredOptions plain(matrix, matrix_keys());
   Axes axes{axis(plain, "targets"), axis(plain, "plans"),    axis(plain, "workloads"),
             axis(plain, "faults"),  axis(plain, "backends"), options_axis(matrix, suite),
@@ -568,7 +594,7 @@ void add_cells(const TomlTable& matrix, const TomlTable& run, const MinActivity&
                                              {"workload", axes.workloads},
                                              {"faults", axes.faults},
                                              {"backend", axes.backends}},
-                                            has_profiles);
+                                            varied_axes);
     if (!doubt.empty()) suite.warnings.push_back(std::move(doubt));
   }
 }

@@ -40,10 +40,10 @@ std::string digest_of(const Suite& suite);
 inline constexpr std::size_t max_cells = 200'000;
 
 // Adds a cell for every combination of the matrix's axes, subject to its exceptions. `run` and
-// `floors` apply to all cells. An exception that matches no cell causes a warning, unless the file
-// has profiles, whose cells it may match. Throws UsageError.
+// `floors` apply to all cells. An exception that matches no cell causes a warning, unless it names
+// one of the `varied_axes`, which profiles change. Throws UsageError.
 void add_cells(const TomlTable& matrix, const TomlTable& run, const MinActivity& floors,
-               bool has_profiles, Suite& suite);
+               const std::vector<std::string>& varied_axes, Suite& suite);
 
 // Returns `floors`, overridden by the options least_operations, least_faults and
 // least_updates_under_faults.

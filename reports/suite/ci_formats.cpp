@@ -175,13 +175,22 @@ std::string escaped(std::string_view text, std::string_view also) {
 
 std::string suite_junit(const SuiteResults& results, const std::string& folder) {
   std::map<std::string, JunitSuite> suites;
-  for (const CellResult& cell : results.cells) {
+  const auto add = [&](const CellResult& cell) {
     const CaseResult result = case_result(cell, results.gate);
     JunitSuite& suite = suites[cell.target + " " + cell.workload];
     suite.cases += case_of(cell, result, folder);
     ++suite.counts[result];
     ++suite.tests;
     suite.seconds += cell.seconds;
+  };
+  std::ranges::for_each(results.cells, add);
+  if (verdict_of(results) == "incomplete") {
+    CellResult missing;
+    missing.id = missing.workload = "merge";
+    missing.target = results.suite;
+    missing.status = CellStatus::insufficient_activity;
+    missing.reason = "the results of some cells are missing";
+    add(missing);
   }
   std::string text =
       fmt::format("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"{}\">\n",

@@ -167,7 +167,11 @@ TEST(Matrix, an_exception_that_is_about_no_cell_may_be_misspelt) {
             Ids{"s.toml:5:1: no cell has faults = \"partitoin\"; did you mean `partition`?"});
   EXPECT_EQ(doubts("faults = \"partition\"\n"), Ids{});
   EXPECT_EQ(doubts("seed = 77\n"), Ids{"s.toml:4:1: this exception matches no cell"});
-  EXPECT_EQ(doubts("seed = 77\n", "[profile.nightly]\n"), Ids{}) << "its cells may be meant";
+  const std::string profile = "[profile.nightly]\nmatrix.seeds = \"1..99\"\n";
+  EXPECT_EQ(doubts("seed = 77\n", profile), Ids{}) << "its cells may be meant";
+  EXPECT_EQ(doubts("backend = \"docker\"\n", profile),
+            Ids{"s.toml:5:1: this exception matches no cell; it can name a backend only if the "
+                "matrix lists them"});
 }
 
 TEST(Matrix, exceptions_are_about_the_cells_they_name) {

@@ -155,6 +155,16 @@ TEST(Merge, names_the_shards_that_are_missing) {
   EXPECT_EQ(missing_shards(some), (std::vector<std::string>{"hash:1/5", "hash:3/5", "hash:5/5"}));
 }
 
+TEST(Merge, counts_the_cells_that_no_shard_ran) {
+  Random random(1);
+  const SuiteResults whole = random_results(random, 20);
+  const SuiteResults first = part_of(whole, {Shard::Way::balanced, 1, 2});
+  SuiteResults second = first;  // with other timings, it may get the same cells
+  second.shards = {"balanced:2/2"};
+  EXPECT_EQ(missing_cells(merge_all({first, second})), 20 - first.cells.size());
+  EXPECT_EQ(missing_cells(merge_all({first, part_of(whole, {Shard::Way::balanced, 2, 2})})), 0U);
+}
+
 TEST(Merge, a_second_attempt_at_a_killed_shard_fills_its_gaps) {
   Random random(1);
   SuiteResults killed = random_results(random, 2);
