@@ -16,13 +16,31 @@
 namespace faultrig {
 namespace {
 
-bool shows_no_update(const JudgedRun& run) {
+bool is_worker(const NodeName& node, const TargetManifest& manifest) {
+  const Service* const service = service_of_node(manifest, node);
+  return service != nullptr && is_background_worker(manifest, *service);
+}
+
+// A worker that starts slowly may fail for the first time only after the first fault.
+const Crash* crash_of_workers_only(const RunRecord& record, const TargetManifest& manifest) {
+  if (!record.crashes || record.crashes->distinct.empty()) return nullptr;
+  const auto is_of_worker = [&](const Crash& crash) { return is_worker(crash.node, manifest); };
+  const std::vector<Crash>& crashes = record.crashes->distinct;
+  return std::ranges::all_of(crashes, is_of_worker) ? &crashes.front() : nullptr;
+}
+
+bool shows_no_update(const JudgedRun& run, const TargetManifest& manifest) {
   const auto saw_no_update = [](const Verdict& verdict) {
     return verdict.checker == checks::activity && verdict.why.cause == UnknownCause::nothing_shown;
   };
-  const auto is_other_anomaly = [](const Verdict& verdict) {
-    return verdict.validity == Validity::invalid &&
-           (verdict.checker == checks::crashes || verdict.checker == checks::recovery);
+  const auto is_other_anomaly = [&](const Verdict& verdict) {
+    if (verdict.validity != Validity::invalid) return false;
+    if (verdict.checker == checks::crashes) return !crash_of_workers_only(run.record, manifest);
+    if (verdict.checker != checks::recovery) return false;
+    if (!run.record.recovery) return true;
+    const auto is_of_worker = [&](const FailedStart& one) { return is_worker(one.node, manifest); };
+    return std::ranges::count_if(run.record.recovery->failed_starts, is_of_worker) <
+           std::ssize(verdict.reasons);
   };
   return std::ranges::any_of(run.judgement.verdicts, saw_no_update) &&
          std::ranges::none_of(run.judgement.verdicts, is_other_anomaly);
@@ -72,10 +90,17 @@ bool has_untouched_backlog(const JudgedRun& run, const TargetManifest& manifest)
 
 void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest) {
   const bool has_backlog = has_untouched_backlog(run, manifest);
-  if (!has_backlog && !shows_no_update(run)) return;
+  if (!has_backlog && !shows_no_update(run, manifest)) return;
+  if (const Crash* const crash = crash_of_workers_only(run.record, manifest);
+      crash != nullptr && !has_backlog) {
+    return downgrade_anomalies(
+        fmt::format("{} crashed and was never seen to work, so check its `command`, `directory` "
+                    "and `environment`: {}",
+                    crash->node, printable(crash->message)),
+        run.judgement, UnknownCause::undecided);
+  }
   for (const NodeRecord& node : run.record.nodes) {
-    const Service* const service = service_of_node(manifest, node.name);
-    if (service == nullptr || !is_background_worker(manifest, *service)) continue;
+    if (!is_worker(node.name, manifest)) continue;
     const std::string log =
         node.log_tail.empty() ? "is empty" : "ends with: " + printable(node.log_tail.back());
     const std::string why =

@@ -135,6 +135,40 @@ std::optional<Completion> codes_mistake(const Value& list,
                   printable(examples.rbegin()->second.to_string()))};
 }
 
+std::optional<Completion> second_form_mistake(const Value& list,
+                                              const std::function<bool(const Value&)>& was_sent) {
+  std::map<std::string, std::map<Value, Value>> rows_by_form;  // and then by element
+  for (const Value& row : list.as_list()) {
+    if (!row.is_string()) continue;
+    const Value element = as_number_if_possible(row);
+    if (!element.is_integer() || !was_sent(element)) continue;
+    std::string form = row.as_string();
+    std::erase_if(form, [](char c) { return is_decimal_digit(c) || c == ','; });
+    rows_by_form[form].emplace(element, row);
+  }
+  if (rows_by_form.size() < 2) return std::nullopt;
+  const auto size = [](const auto& entry) { return entry.second.size(); };
+  const std::map<Value, Value>& usual = std::ranges::max_element(rows_by_form, {}, size)->second;
+  std::size_t usual_rows = 0;
+  for (const Value& row : list.as_list()) {
+    const auto found = usual.find(as_number_if_possible(row));
+    if (found != usual.end() && found->second == row) ++usual_rows;
+  }
+  if (usual_rows > usual.size()) return std::nullopt;  // it has plain duplicates too
+  const auto is_beside_usual = [&](const auto& entry) { return usual.contains(entry.first); };
+  for (const auto& [form, rows] : rows_by_form) {
+    if (!std::ranges::all_of(rows, is_beside_usual)) return std::nullopt;
+  }
+  const auto& [element, row] = *std::ranges::min_element(rows_by_form, {}, size)->second.begin();
+  if (row == usual.at(element)) return std::nullopt;
+  return Completion{
+      Outcome::info, Value(),
+      fmt::format("malformed reply: the list has {} and {}, which both count as {}; leave out the "
+                  "application's own rows, or return only the number if both are effects",
+                  printable(usual.at(element).to_string()), printable(row.to_string()),
+                  element.to_string())};
+}
+
 Completion structure_mistake(const Value& read, const std::set<Value>& written,
                              std::string_view key) {
   const std::string path = path_to_any(written, read);

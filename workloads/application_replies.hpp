@@ -35,6 +35,12 @@ Completion row_ids_mistake(std::int64_t skipped);
 std::optional<Completion> codes_mistake(const Value& list,
                                         const std::function<bool(const Value&)>& was_sent);
 
+// Reports a list in which nearly all elements have one form, as "order-7" does, while another form
+// appears only beside it, as "digest-7" may. Such a row may be a duplicate or the application's
+// own.
+std::optional<Completion> second_form_mistake(const Value& list,
+                                              const std::function<bool(const Value&)>& was_sent);
+
 // Reports a read of one key, or a dequeue, that returned a list or an object. If one of its fields
 // has a written value, the error suggests that field for `key` under [client].
 Completion structure_mistake(const Value& read, const std::set<Value>& written,

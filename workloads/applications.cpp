@@ -4,6 +4,7 @@
 
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/applications.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/run/setup_check.hpp"
@@ -22,7 +23,8 @@ using std::chrono::milliseconds;
 
 class EffectCodec final : public SetCodec {
  public:
-  explicit EffectCodec(std::shared_ptr<RequestLedger> ledger) : ledger_(std::move(ledger)) {}
+  EffectCodec(std::shared_ptr<RequestLedger> ledger, bool allows_duplicates)
+      : ledger_(std::move(ledger)), allows_duplicates_(allows_duplicates) {}
   Value request(const Invocation& invocation) const override {
     ledger_->note_request(invocation);
     return SetCodec::request(invocation);
@@ -42,6 +44,9 @@ class EffectCodec final : public SetCodec {
     }
     const auto was_sent = [this](const Value& element) { return ledger_->was_sent(element); };
     if (auto mistake = codes_mistake(completion.value, was_sent)) return *mistake;
+    if (!allows_duplicates_) {
+      if (auto mistake = second_form_mistake(completion.value, was_sent)) return *mistake;
+    }
     const auto is_structure = [](const Value& one) { return one.is_map() || one.is_list(); };
     if (ledger_->arrived() == 0 && !elements.empty() &&
         std::ranges::all_of(elements, is_structure)) {
@@ -56,6 +61,7 @@ class EffectCodec final : public SetCodec {
 
  private:
   std::shared_ptr<RequestLedger> ledger_;
+  bool allows_duplicates_;
 };
 
 WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
@@ -67,6 +73,8 @@ WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
                   .first_read_timeout = max_setup_wait(plan),
                   .settle = plan.settle,
                   .is_scripted = !plan.workload_script.empty()};
+  // Scripts and the seeds of deterministic runs keep their operations.
+  load.reads_every_replica = !load.is_scripted && !traits_of(plan.backend).is_deterministic;
   // resolve_plan sets `copies`. A stored run without it sent none, and is checked as it was.
   load.rules.needs_copies =
       options.boolean("copies") && !at_least_once && load.max_retries > 0 && !load.is_scripted;
@@ -80,7 +88,7 @@ WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
     const auto ledger = std::make_shared<RequestLedger>();
     Workload workload;
     workload.is_hard_to_order = true;
-    workload.codec = std::make_unique<EffectCodec>(ledger);
+    workload.codec = std::make_unique<EffectCodec>(ledger, load.rules.at_least_once);
     workload.main = main_phase(settings, effect_requests(load, ledger));
     workload.probe = probe_with({"read"});
     if (has_final_reads) workload.final = effect_final_phase(load, ledger);

@@ -161,8 +161,10 @@ class EffectFinalPhase final : public Generator {
                               "add", std::nullopt, next.element};
     }
     if (!in_flight_.empty()) return Pending{};
-    return OfferedOperation{context.random->pick(free), std::max(context.now, next_read_), "read",
-                            std::nullopt, step_ == Step::final_reads ? Value("final") : Value()};
+    const WorkerId reader =
+        has_unchecked_replica(context) ? free[checked_replicas_] : context.random->pick(free);
+    return OfferedOperation{reader, std::max(context.now, next_read_), "read", std::nullopt,
+                            step_ == Step::final_reads ? Value("final") : Value()};
   }
 
   void update(const GeneratorContext& context, const GeneratorEvent& happened) override {
@@ -178,6 +180,9 @@ class EffectFinalPhase final : public Generator {
     if (event.type == EventType::ok) last_success_ = event.time;
     if (event.f == "read") {
       next_read_ = event.time + (event.type == EventType::ok ? Duration() : min_read_gap);
+      // The same replica is asked until it shows everything. Other checks see one that is down.
+      if (has_unchecked_replica(context) && (event.type != EventType::ok || ledger_->is_complete()))
+        ++checked_replicas_;
       if (event.type == EventType::ok) see_read(context, request.not_before);
     } else if (event.type != EventType::ok && request.retries_left-- > 0) {
       request.not_before = event.time + first_backoff * backoff_factor;
@@ -200,6 +205,12 @@ class EffectFinalPhase final : public Generator {
   void begin(Step step, Time now) {
     step_ = step;
     step_began_ = last_success_ = now;
+  }
+
+  // Consecutive clients use different nodes, so the first few reach all replicas.
+  bool has_unchecked_replica(const GeneratorContext& context) const {
+    return load_.reads_every_replica && step_ == Step::final_reads && context.facts != nullptr &&
+           checked_replicas_ < std::min(context.facts->nodes, context.free.clients().size());
   }
 
   bool has_violation() const { return !load_.rules.at_least_once && ledger_->has_duplicate(); }
@@ -256,6 +267,7 @@ class EffectFinalPhase final : public Generator {
   void see_final_read(const GeneratorContext& context, Time began) {
     if (!first_read_) first_read_ = last_arrival_ = began;
     if (std::exchange(arrived_, ledger_->arrived()) < ledger_->arrived()) last_arrival_ = began;
+    if (ledger_->is_complete() && has_unchecked_replica(context) && !has_violation()) return;
     const Time end = std::max(end_of_reads(context), watch_until_);
     if (began >= end || has_violation()) step_ = Step::done;
     const Duration gap = std::clamp((began - *first_read_) / 10, min_read_gap, max_read_gap);
@@ -290,7 +302,7 @@ class EffectFinalPhase final : public Generator {
   std::deque<Request> queue_;
   std::map<WorkerId, Request> in_flight_;  // of a read, `not_before` is when it began
   std::int64_t last_element_ = 0;
-  std::size_t rounds_ = 0, arrived_ = 0;
+  std::size_t rounds_ = 0, arrived_ = 0, checked_replicas_ = 0;
 };
 
 }  // namespace

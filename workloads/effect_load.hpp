@@ -79,6 +79,7 @@ struct EffectLoad {
   Duration first_read_timeout{};  // requests begin after that, even if no read has succeeded
   Duration settle{};              // how long the system may take to serve a request after healing
   bool is_scripted = false;       // the final phase then only reads
+  bool reads_every_replica = false;
 };
 
 // Returns the generator for the main phase: adds, their retries, and reads.

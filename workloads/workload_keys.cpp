@@ -34,7 +34,7 @@ Key quiet_key() {
 
 Key deadline_key() {
   return integer("within_ms", no_default, 0, ten_minutes_in_ms,
-                 "How soon after healing background work must have taken effect.");
+                 "How soon background work must take effect once the healed system serves again.");
 }
 
 Key whole_reads_key(bool fallback) {

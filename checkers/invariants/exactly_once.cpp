@@ -17,8 +17,9 @@ namespace {
 
 // Fewer requests that are missing at the end may have been lost one by one.
 constexpr std::ptrdiff_t min_stalled_requests = 3;
-// A backlog is still draining if something arrived this recently.
+// A backlog is still draining if something arrived this recently, or if the next batch is not due.
 constexpr Duration recent_arrival = std::chrono::seconds(3);
+constexpr Duration max_batch_interval = std::chrono::minutes(1);
 
 struct RequestFate {
   std::vector<const Operation*> attempts;
@@ -107,6 +108,22 @@ std::size_t count_new_foreign_rows(const History& history, const FinalReads& rea
   return static_cast<std::size_t>(std::ranges::count_if(
       reads.last->output.as_list(),
       [&](const Value& row) { return !old.contains(row) && !requests.contains(row); }));
+}
+
+// Returns the longest wait for the next arrival that ended during the final reads, plus a margin.
+Duration batch_interval(const RequestFates& requests, const FinalReads& reads) {
+  std::set<Time> arrivals;
+  for (const auto& [element, request] : requests) {
+    if (request.first_read != nullptr) arrivals.insert(request.first_read->invoke_time);
+  }
+  Duration longest{};
+  std::optional<Time> previous;
+  for (const Time arrival : arrivals) {
+    if (previous && arrival > reads.first->invoke_time)
+      longest = std::max(longest, arrival - *previous);
+    previous = arrival;
+  }
+  return std::min(longest + longest / 4, max_batch_interval);
 }
 
 // A request that is sent again tests the application only if it gets there.
@@ -220,7 +237,8 @@ class ExactlyOnceChecker final : public Checker {
     if (missing.empty()) return;
     const Duration idle =
         reads.last->invoke_time - std::max(*last_arrival, reads.first->invoke_time);
-    const bool is_draining = *last_arrival > reads.first->invoke_time && idle < recent_arrival;
+    const bool is_draining = *last_arrival > reads.first->invoke_time &&
+                             idle < std::max(recent_arrival, batch_interval(requests, reads));
     std::string doubt =
         rules_.whole_reads ? "" : why_list_seems_capped(history, *reads.last, is_draining);
     if (doubt.empty()) doubt = why_too_early(reads, missing, idle);

@@ -6,6 +6,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/strings.hpp"
+#include "harness/plan/log_expression.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -126,7 +127,7 @@ bool reports_errors(const std::string& text) {
     return is_redis_error(body) ||
            (errors != nullptr && errors->is_list() && !errors->as_list().empty()) ||
            (errors != nullptr && errors->is_map() &&
-            std::ranges::any_of(errors->as_map(), has_message) && !mentions_duplicate(text)) ||
+            std::ranges::any_of(errors->as_map(), has_message) && !claims_duplicate(text)) ||
            (body.find("jsonrpc") != nullptr && !body.field_or_nil("error").is_nil());
   } catch (const JsonError&) {
     return false;
@@ -168,9 +169,20 @@ bool mentions_duplicate(const std::string& text) {
   return false;
 }
 
+bool claims_duplicate(const std::string& text) {
+  if (!mentions_duplicate(text)) return false;
+  // What has already happened must be what a request does.
+  static const LogExpression claim(
+      R"(duplicate|exists|already[^",.;:(]{0,30}(exist|process|charg|paid|creat|record|receiv|)"
+      R"(submit|regist|taken|used|done|complet|appl|accept|sent|seen|stor|saved|added|placed|made|)"
+      R"(present|queued|handled|book|captur|confirm|deliver|ship|insert|schedul|subscrib|delet|)"
+      R"(remov|execut|fulfil|settl|transfer|written|known| in | ha(ve|s) an? ))");
+  return claim.matches_line(strings::replace_all(strings::lower_case(text), "\n", " "));
+}
+
 bool reports_failure(const std::string& text) {
   const std::string lower = strings::lower_case(text);
-  if (mentions_duplicate(text)) return false;
+  if (claims_duplicate(text)) return false;
   if (!strings::contains_any(lower, {"false", "error", "fail", "code", "reject"})) return false;
   try {
     const Value body = parse_json(lower);

@@ -30,6 +30,9 @@ bool reports_lack_of_funds(const std::string& text);
 
 // Matches text that contains "duplicate", "already" or "exists".
 bool mentions_duplicate(const std::string& text);
+// The same, but surely enough that an error counts as an acknowledgment: "already charged" does,
+// and "our team has already been notified" does not.
+bool claims_duplicate(const std::string& text);
 // Matches text that contains "not found", "no such" or a similar phrase.
 bool mentions_not_found(const std::string& text);
 

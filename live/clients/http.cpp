@@ -376,7 +376,7 @@ class HttpConversation final : public ProtocolSession {
     if ((type == "acquire" || type == "generate") && reports_failure(answer.body)) {
       return rejection(ErrorCode::crash, answer);
     }
-    const bool says_duplicate = !returns_value(type) && mentions_duplicate(answer.body);
+    const bool says_duplicate = !returns_value(type) && claims_duplicate(answer.body);
     if (is_error_text(answer.body) && !says_duplicate) {
       const bool is_missing = may_find_nothing(type) &&
                               strings::contains_any(strings::lower_case(answer.body),

@@ -439,7 +439,11 @@ class SqlInvariantWatch final : public RunObserver {
     query.error.clear();
     if (query.is_eventual && is_lease_control_) note_spans(query, rows->as_list());
     const std::multiset<Value> found(rows->as_list().begin(), rows->as_list().end());
-    if (is_initial && !selects_constant(query.invariant.sql)) query.initial_rows = found;
+    // Constant rows are alike, so only as many are old as have been there all along.
+    if (is_initial ||
+        (selects_constant(query.invariant.sql) && found.size() < query.initial_rows.size())) {
+      query.initial_rows = found;
+    }
     if (!query.is_eventual && !found.empty() && query.aging.depends_on_time() &&
         has_skewed_clocks()) {
       query.is_eventual = true;

@@ -262,7 +262,8 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
     }
     if (is_apart) {
       chapter.likely_cause = fmt::format(
-          "{} never showed it, though {} did. Check that the replicas use the same database: each "
+          "{} never showed it, though {} did. Check its cache, and that the replicas use the same "
+          "database: each "
           "has its own {{data}} and /tmp.",
           last.node, shown.node);
     } else if (active_faults(record, std::span(&shown, 1), period).empty() &&
@@ -334,8 +335,8 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
         "If this redirect means success, move its status from `client.refusals` to `client.done`.";
   } else if (finding.property == "applied-but-rejected") {
     chapter.likely_cause =
-        "A status such as 400 or 409 promises that nothing happened. After a timeout, the outcome "
-        "is unknown.";
+        "A status such as 400 or 409 promises that nothing happened. If the request may have taken "
+        "effect, respond with a status such as 500.";
   } else if (request.effects() > 1) {
     if (has_late_second_effect(report, request)) {
       chapter.when = "seen at " + seconds(request.reads.back().invoke_time);

@@ -383,6 +383,7 @@ void explain_evidence(const BrokenProperties& evidence, const Verdict& verdict,
   if (report.record != nullptr) {
     chapter.faults = active_faults(*report.record, first.operations,
                                    period_of_loss(evidence, report.operations));
+    if (first.property == "limit") chapter.faults.reset();  // it is about the whole main phase
     if (first.property == "out of bounds") explain_counter_drift(first, report, chapter);
     explain_initial_count(*report.record, chapter);
     if (verdict.checker == "unique-ids" && first.operations.size() > 1) {

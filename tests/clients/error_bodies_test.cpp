@@ -52,6 +52,13 @@ TEST(ErrorBodies, only_rows_from_before_the_first_update_may_lack_the_field) {
   EXPECT_EQ(read(R"([{"id":"design"},{"doc":{"m":2}}])"), std::nullopt);
 }
 
+TEST(ErrorBodies, a_failure_is_an_acknowledgment_only_if_the_request_has_already_taken_effect) {
+  EXPECT_TRUE(reports_failure(R"({"success":false,"message":"We have already been notified."})"));
+  EXPECT_TRUE(reports_failure(R"({"success":false,"message":"3 attempts already, giving up"})"));
+  EXPECT_FALSE(reports_failure(R"({"success":false,"message":"Order has already been placed"})"));
+  EXPECT_FALSE(reports_failure(R"({"success":false,"error":"ALREADY_PROCESSED"})"));
+}
+
 TEST(ErrorBodies, what_has_already_happened_to_a_resource_is_no_duplicate) {
   EXPECT_FALSE(mentions_duplicate("transaction has already been committed or rolled back"));
   EXPECT_FALSE(mentions_duplicate("the client was already released to the pool"));

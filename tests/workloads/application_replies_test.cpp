@@ -29,5 +29,14 @@ TEST(ListsOfCodes, do_not_hide_duplicates_with_prefixes_or_beside_other_rows) {
   EXPECT_FALSE(is_list_of_codes("a:{}", 50, {"b:2", "c:2", "d:2", "e:2", "f:2", "g:2"}));
 }
 
+TEST(ListsOfCodes, a_form_that_appears_only_beside_the_usual_one_proves_no_duplicate) {
+  const auto is_unclear = [](const Value& rows) {
+    return second_form_mistake(rows, [](const Value&) { return true; }).has_value();
+  };
+  EXPECT_TRUE(is_unclear(Value::list({"order-1", "order-2", "digest-2"})));
+  EXPECT_FALSE(is_unclear(Value::list({"order-1", "order-1", "order-2", "digest-2"})));
+  EXPECT_FALSE(is_unclear(Value::list({"a:1", "a:2", "a:3", "b:3", "b:4"}))) << "two workers";
+}
+
 }  // namespace
 }  // namespace faultrig

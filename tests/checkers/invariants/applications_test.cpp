@@ -99,6 +99,19 @@ TEST(ExactlyOnce, tells_late_stalled_and_lost_work_apart) {
   EXPECT_EQ(verdict_on_backlog({}, most, 100, most), "lost");
 }
 
+TEST(ExactlyOnce, a_worker_whose_next_batch_is_not_due_has_not_stalled) {
+  const auto verdict = [](int last_read) {
+    std::vector<ApplicationStep> steps;
+    for (int element = 1; element <= 9; ++element) steps.push_back({0, "add", element});
+    steps.push_back({1, "read", "final", Value::list({1})});
+    steps.push_back({9, "read", "final", Value::list({1, 2})});
+    steps.push_back({last_read, "read", "final", Value::list({1, 2})});
+    return application_verdict(*make_exactly_once_checker({true, Duration()}), steps);
+  };
+  EXPECT_EQ(verdict(16), "late");
+  EXPECT_EQ(verdict(25), "stalled");
+}
+
 TEST(ExactlyOnce, a_page_that_moves_on_has_lost_nothing) {
   EXPECT_EQ(verdict_on_backlog(Duration(), Value::list({2, 3}), 10, Value::list({4, 5})),
             "unknown");

@@ -4,11 +4,15 @@ run=(faultrig run ./target.toml --clients 3 --rate 40 --duration 1s --faults non
 expect_exit 0 "${run[@]}"
 expect_exit 1 "${run[@]}" --settle 2s
 expect_output 'lease_expires. still returned 1 row'
+# A row from before the first request may be a fixture, even if the query selects a constant.
+sed -i 's/EXISTS (SELECT FROM kv) AND //' target.toml
+expect_exit 2 "${run[@]}" --settle 2s
+expect_output 'before the first request'
 
 # A backlog that drains for longer than the idle time shows behind a LIMIT, but not behind EXISTS.
 backlog='generate_series(1, (95 - extract(epoch FROM now() - pg_postmaster_start_time()))::int)'
 sed -i "s/^sql = .*/sql = 'SELECT 1 FROM $backlog LIMIT 1'/" target.toml
 expect_exit 0 "${run[@]}"
-sed -i "s/^sql = .*/sql = 'SELECT 1 WHERE EXISTS (SELECT FROM $backlog)'/" target.toml
+sed -i "s/^sql = .*/sql = 'SELECT 1 WHERE EXISTS (SELECT FROM kv, $backlog)'/" target.toml
 expect_exit 2 "${run[@]}"
 expect_output 'select their IDs'
