@@ -406,7 +406,17 @@ NodeProgram action_program(const RunPlan& plan, const TargetManifest& manifest,
                            const std::vector<NodePlace>& places, const fs::path& programs,
                            const ManifestAction& action, const NodePlace& node,
                            const NodePlace& other) {
-  return single_attempt(plan, manifest, places, programs, action.order, node, node,
+  MemberOrder order = action.order;
+  // By default, curl exits with 0 whatever the server responds.
+  std::vector<std::string>& words = order.command;
+  const auto is_about_failure = [](const std::string& word) {
+    return word.starts_with("--fail") || word == "--no-fail";
+  };
+  if (!words.empty() && fs::path(words.front()).filename() == "curl" &&
+      std::ranges::none_of(words, is_about_failure)) {
+    words.emplace_back("--fail");
+  }
+  return single_attempt(plan, manifest, places, programs, order, node, node,
                         {{"other", other.name},
                          {"other_id", other.name.substr(1)},
                          {"other_address", other.address.ip}});

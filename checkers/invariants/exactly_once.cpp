@@ -264,20 +264,19 @@ class ExactlyOnceChecker final : public Checker {
 
   // A backlog may drain newest first, or by priority. Being overtaken then says nothing.
   static bool drains_out_of_order(const FinalReads& reads, const RequestFates& requests) {
-    Time newest_at_first{};
-    std::vector<Time> later;  // when the requests that arrived during the final reads were sent
+    std::map<std::int64_t, std::vector<Time>> sent_by_read;  // the read that first shows them
     for (const auto& [element, request] : requests) {
       if (request.first_read == nullptr) continue;
-      const Time sent = request.attempts.front()->invoke_time;
-      if (request.first_read->invoked_at > reads.first->invoked_at) {
-        later.push_back(sent);
-      } else {
-        newest_at_first = std::max(newest_at_first, sent);
-      }
+      sent_by_read[request.first_read->invoked_at].push_back(request.attempts.front()->invoke_time);
     }
-    return std::ranges::count_if(later, [&](Time sent) {
-             return sent + std::chrono::seconds(1) < newest_at_first;
-           }) >= min_stalled_requests;
+    Time newest{};
+    std::ptrdiff_t overtaken = 0;
+    for (const auto& [read, sent] : sent_by_read) {
+      const auto is_overtaken = [&](Time one) { return one + std::chrono::seconds(1) < newest; };
+      if (read > reads.first->invoked_at) overtaken += std::ranges::count_if(sent, is_overtaken);
+      newest = std::max(newest, std::ranges::max(sent));
+    }
+    return overtaken >= min_stalled_requests;
   }
 
   static void report_missing(const FinalReads& reads, const RequestFates& requests,

@@ -52,6 +52,20 @@ TEST_F(NodeCommandsTest, lets_a_member_command_see_the_programs_that_it_names) {
   EXPECT_EQ(std::ranges::count(teller.visible, find_program("env")), 1);
 }
 
+TEST_F(NodeCommandsTest, makes_an_action_fail_if_curl_gets_an_error_status) {
+  using Words = std::vector<std::string>;
+  const auto words_of = [&](Words command) {
+    ManifestAction action;
+    action.order.command = std::move(command);
+    return action_program(plan, manifest, places, "/usr/lib/faultrig", action, places[0], places[1])
+        .words_within;
+  };
+  EXPECT_EQ(words_of({"/usr/bin/curl", "{address}"}),
+            (Words{"/usr/bin/curl", "10.77.1.1", "--fail"}));
+  EXPECT_EQ(words_of({"curl", "--fail-with-body"}), (Words{"curl", "--fail-with-body"}));
+  EXPECT_EQ(words_of({"echo", "curl"}), (Words{"echo", "curl"}));
+}
+
 TEST_F(NodeCommandsTest, says_peers_in_any_form) {
   manifest.command = {
       "a",    "{peers:NAME=http://ADDRESS:2380}", "{others:ADDRESS:PORT }", "{address:n2}",

@@ -157,6 +157,10 @@ TEST(ExactlyOnce, a_backlog_that_drains_newest_first_is_late) {
   steps.push_back({10, "read", "final", Value::list({8, 9})});
   steps.push_back({11, "read", "final", Value::list({5, 6, 7, 8, 9})});
   EXPECT_EQ(application_verdict(*make_exactly_once_checker({true, Duration()}), steps), "late");
+
+  // The same holds if the newest ones also arrive during the final reads.
+  steps.insert(steps.end() - 2, {10, "read", "final", Value::list({})});
+  EXPECT_EQ(application_verdict(*make_exactly_once_checker({true, Duration()}), steps), "late");
 }
 
 TEST(ExactlyOnce, a_list_that_is_known_to_be_whole_has_no_pages) {
