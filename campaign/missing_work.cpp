@@ -293,8 +293,17 @@ std::optional<ArrivalsAroundJump> run_with_clocks_ahead(const Interruptions& bef
                             last_jump->started};
 }
 
-// Returns whether all jobs that the faults left behind arrived once the clocks were ahead, or
-// nothing if there were none or the run was incomplete.
+// Returns whether the jobs that the faults left behind came back once the clocks were ahead, given
+// when each did, or nothing if there were none. A queue may free only a few leases at a time, so
+// some may be missing as long as its next search for them could still be due.
+std::optional<bool> have_come_back(const std::vector<std::optional<Time>>& returns, Time jumped) {
+  if (returns.empty()) return {};
+  return std::ranges::all_of(returns, &std::optional<Time>::has_value) ||
+         std::ranges::max(returns) > jumped + recovery_period;
+}
+
+// Makes a control run and applies `have_come_back` to its jobs. Returns nothing if the run was
+// incomplete.
 std::optional<bool> arrives_with_clocks_ahead(const Interruptions& before,
                                               const std::vector<NodeName>& workers,
                                               const RunPlan& plain,
@@ -308,13 +317,13 @@ std::optional<bool> arrives_with_clocks_ahead(const Interruptions& before,
     if (request.arrived && *request.arrived < jumped) newest_done = request.accepted;
   }
   newest_done = std::min(newest_done, jumped - before.wait);  // the restart may interrupt one too
-  std::optional<bool> have_all_arrived;
+  std::vector<std::optional<Time>> returns;
   for (const Arrivals::Request& request : arrivals.requests) {
     if (request.accepted + std::chrono::seconds(1) >= newest_done) break;
     if (request.arrived && *request.arrived < jumped) continue;
-    have_all_arrived = have_all_arrived.value_or(true) && request.arrived.has_value();
+    returns.push_back(request.arrived);
   }
-  return have_all_arrived;
+  return have_come_back(returns, jumped);
 }
 
 // The same for the rows of eventual invariants. A backlog that still drains decides nothing.
@@ -324,16 +333,16 @@ std::optional<bool> drains_with_clocks_ahead(const Interruptions& before,
                                              const MissingWorkControls::MakeRun& make) {
   const auto control = run_with_clocks_ahead(before, workers, plain, make);
   if (!control) return {};
-  std::optional<bool> have_all_left;
+  std::vector<std::optional<Time>> returns;
   for (const RowSpan& row : control->rows) {
     if (row.appeared > control->jumped - before.wait) continue;
     if (!row.left || *row.left >= control->jumped) {
-      have_all_left = have_all_left.value_or(true) && row.left.has_value();
+      returns.push_back(row.left);
     } else if (*row.left > control->jumped - recovery_period) {
       return {};
     }
   }
-  return have_all_left;
+  return have_come_back(returns, control->jumped);
 }
 
 // Without background workers, the services that call others may do that work themselves.

@@ -195,6 +195,14 @@ std::vector<std::string> warnings_of(const RunRecord& record) {
   warnings.insert(warnings.begin() + leading, record.warnings.begin(), record.warnings.end());
   for (const NodeRecord& node : record.nodes) {
     if (node.deaths.empty() || has_crashed(record, node.name)) continue;
+    const auto is_orderly = [](const std::string& death) { return death.starts_with("exit 0 "); };
+    if (!node.service.empty() && node.down_at_end.empty() &&
+        std::ranges::all_of(node.deaths, is_orderly)) {
+      warnings.push_back(fmt::format("{} exited with status 0 and was restarted, {} (see {})",
+                                     node.name, counted(node.deaths.size(), "time"),
+                                     node.log_file));
+      continue;
+    }
     const std::size_t more = node.deaths.size() - 1;
     warnings.push_back(
         fmt::format("{} exited unexpectedly: {}{} (see {})", node.name, node.deaths.front(),

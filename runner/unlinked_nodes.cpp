@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "checkers/built_in_checks.hpp"
@@ -33,6 +34,22 @@ bool describes_cluster(const TargetManifest& manifest, std::string_view workload
   });
 }
 
+// Returns why the nodes seem to be copies of a single server, or an empty string.
+std::string why_unlinked(const JudgedRun& run, const TargetManifest& manifest) {
+  const RunPlan& plan = run.record.plan;
+  // A plan that faultrig wrote states the default too, as for the runs of a search.
+  const bool has_chosen_size = plan.is_given(&RunPlan::nodes) && plan.nodes != RunPlan().nodes;
+  if (has_chosen_size || !may_be_single_server(plan, manifest) ||
+      !shows_separate_nodes(run.history.operations(), plan.workload)) {
+    return "";
+  }
+  return fmt::format(
+      "the {} nodes seem to be separate servers: none showed the effect of a request to another, "
+      "and the manifest does not tell them about each other. For a single server, set `nodes = 1` "
+      "in the manifest; for a cluster, state its size there",
+      plan.nodes);
+}
+
 }  // namespace
 
 bool may_be_single_server(const RunPlan& plan, const TargetManifest& manifest) {
@@ -43,25 +60,21 @@ bool may_be_single_server(const RunPlan& plan, const TargetManifest& manifest) {
 }
 
 void doubt_unlinked_nodes(JudgedRun& run, const TargetManifest& manifest) {
-  const RunPlan& plan = run.record.plan;
   const auto is_crash = [](const Verdict& verdict) {
     return verdict.checker == checks::crashes && verdict.validity == Validity::invalid;
   };
-  // A plan that faultrig wrote states the default too, as for the runs of a search.
-  const bool has_chosen_size = plan.is_given(&RunPlan::nodes) && plan.nodes != RunPlan().nodes;
-  if (run.judgement.validity != Validity::invalid || has_chosen_size ||
-      !may_be_single_server(plan, manifest) ||
-      std::ranges::any_of(run.judgement.verdicts, is_crash) ||
-      !shows_separate_nodes(run.history.operations(), plan.workload)) {
+  if (run.judgement.validity != Validity::invalid ||
+      std::ranges::any_of(run.judgement.verdicts, is_crash)) {
     return;
   }
-  downgrade_anomalies(
-      fmt::format(
-          "the {} nodes seem to be separate servers: none showed the effect of a request to "
-          "another, and the manifest does not tell them about each other. For a single "
-          "server, set `nodes = 1` in the manifest; for a cluster, state its size there",
-          plan.nodes),
-      run.judgement, UnknownCause::undecided);
+  const std::string why = why_unlinked(run, manifest);
+  if (!why.empty()) downgrade_anomalies(why, run.judgement, UnknownCause::undecided);
+}
+
+void warn_of_unlinked_nodes(JudgedRun& run, const TargetManifest& manifest) {
+  if (run.judgement.validity != Validity::valid) return;
+  std::string why = why_unlinked(run, manifest);
+  if (!why.empty()) run.record.warnings.push_back(std::move(why));
 }
 
 }  // namespace faultrig

@@ -14,4 +14,7 @@ bool may_be_single_server(const RunPlan& plan, const TargetManifest& manifest);
 // about each other, and none ever showed another's updates.
 void doubt_unlinked_nodes(JudgedRun& run, const TargetManifest& manifest);
 
+// Adds a warning to such a run if it is valid, as separate queues are.
+void warn_of_unlinked_nodes(JudgedRun& run, const TargetManifest& manifest);
+
 }  // namespace faultrig

@@ -383,6 +383,12 @@ std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time
     return std::ranges::count(reports, report.message, &CrashReport::message) > 1 ||
            contains_any(recent_.back().text, {"hutting down", "xiting", "iving up", "topping"});
   };
+  // Whether the log ends with other lines than those of a wrapper that reports the exit.
+  const auto goes_on_after = [&](const CrashReport& report) {
+    return report.last_line < scanner_.lines() && !recent_.empty() &&
+           !contains_any(recent_.back().text,
+                         {"xited", "xit code", "xit status", "rashed", "died"});
+  };
   const auto is_cause = [&](const CrashReport& report) {
     // Had nothing caught an exception that follows a logger's message, the status would be 1.
     if (report.is_ignored || (report.follows_log_message && status.code == 0)) return false;
@@ -403,9 +409,10 @@ std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time
     // A program may log its own bug and then exit, and a pipe into `tee` hides any status.
     const bool is_just_before = report.last_seen + 2 * consequence_window >= at &&
                                 report.last_line + context_lines >= scanner_.lines();
+    const bool may_be_hidden = report.severity == fatal && !goes_on_after(report);
     if (is_just_before && status.signal == 0 &&
         ((report.severity == fatal && !may_be_survived(report)) ||
-         (is_programming_error(report) && (status.code != 0 || report.severity == fatal)))) {
+         (is_programming_error(report) && (status.code != 0 || may_be_hidden)))) {
       return true;
     }
     if (report.severity == fatal) return status.code != 0;

@@ -100,8 +100,10 @@ bool reports_deleted_row(const std::string& text, const std::string& path) {
 
 bool reports_lack_of_funds(const std::string& text) {
   const auto says_completed = [](const std::string& name, const Value& value) {
-    return (name == "status" || name == "state") &&
-           (value == Value("completed") || value == Value("succeeded"));
+    constexpr std::string_view words[] = {"completed", "succeeded", "posted",   "settled",
+                                          "booked",    "committed", "executed", "transferred"};
+    return (name == "status" || name == "state") && value.is_string() &&
+           strings::is_among(value.as_string(), words);
   };
   if (has_body_field(text, says_completed)) return false;
   return has_body_field(text, [](const std::string& name, const Value& value) {
@@ -109,6 +111,7 @@ bool reports_lack_of_funds(const std::string& text) {
         strings::contains_any(name, {"warn", "note", "notice", "hint", "alert"}))
       return false;
     const std::string words = strings::replace_all(value.as_string(), "_", " ");
+    if (strings::contains(words, "waived")) return false;
     return words == "nsf" || words == "no funds" || words == "insufficient" ||
            (strings::contains_any(words, {"insufficient", "not enough"}) &&
             strings::contains_any(words, {"funds", "balance", "money"}));
@@ -181,8 +184,11 @@ bool claims_duplicate(const std::string& text) {
 }
 
 bool reports_failure(const std::string& text) {
+  return has_sign_of_failure(text) && !claims_duplicate(text);
+}
+
+bool has_sign_of_failure(const std::string& text) {
   const std::string lower = strings::lower_case(text);
-  if (claims_duplicate(text)) return false;
   if (!strings::contains_any(lower, {"false", "error", "fail", "code", "reject"})) return false;
   try {
     const Value body = parse_json(lower);

@@ -10,8 +10,10 @@ namespace faultrig::live {
 bool reports_errors(const std::string& text);
 // Matches plain text such as "Error: database is locked", or the page of an uncaught exception.
 bool is_error_text(const std::string& text);
-// Matches an envelope such as {"ok": false} or {"status": "error"}, unless `mentions_duplicate`
-// matches too, which is taken to mean that the request had been done before.
+// Matches an envelope such as {"ok": false} or {"status": "error"}.
+bool has_sign_of_failure(const std::string& text);
+// The same, unless `claims_duplicate` matches too, which is taken to mean that the request had been
+// done before.
 bool reports_failure(const std::string& text);
 // Returns whether the body is a failure envelope, such as {"ok": false}, that names an outage. Any
 // other failure may only mean that a key does not exist.

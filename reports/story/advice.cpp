@@ -196,6 +196,7 @@ std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& rec
     return "A restart brings back elements whose removal was not stored yet. A resent enqueue "
            "has the same effect, and so has a lease that the dequeue does not acknowledge.";
   }
+  if (pitfall == twice_words && !record.nodes.empty() && record.faults.empty()) return "";
   if (record.nodes.size() == 1 && is_about_lock) {
     if (had("power")) return "A power failure loses locks that were granted before an fsync.";
     if (had("kill")) {

@@ -8,6 +8,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
+#include "checkers/strings.hpp"
 #include "harness/run/service.hpp"
 #include "reports/story/chapters.hpp"
 #include "reports/words.hpp"
@@ -444,7 +445,12 @@ void explain_for_application(const Report& report, const Verdict& verdict, Chapt
   if (finding != nullptr && (has_attempts || verdict.checker == freshness_check)) {
     const std::uint64_t count = broken->counts.front().second;
     // What all such findings have in common follows a semicolon.
-    chapter.headline = capital(shown(finding->words.substr(0, finding->words.find("; ")), 200));
+    std::string words = shown(finding->words.substr(0, finding->words.find("; ")), 200);
+    if (record.faults.empty())
+      words = strings::replace_all(words, "after healing", "after the load");
+    const std::string& kind = finding->property;
+    if (kind == "lost" || kind == "stalled" || kind == "late") words = kind + ": " + words;
+    chapter.headline = capital(words);
     if (finding->key) chapter.headline += " on key " + value_words(*finding->key);
     if (count > 1) chapter.headline += fmt::format(", one of {} such cases", count);
     if (has_attempts) return explain_request(report, *finding, chapter);

@@ -52,7 +52,8 @@ bool are_nodes_separate(std::span<const Operation> operations) {
     }
   }
   for (const Operation& operation : operations) {
-    if (!has_read_value(operation)) continue;
+    const bool has_dequeued = operation.f == "dequeue" && !operation.output.is_nil();
+    if (!has_read_value(operation) && !has_dequeued) continue;
     const Value::List values =
         operation.output.is_list() ? operation.output.as_list() : Value::List{operation.output};
     for (const Value& value : values) {

@@ -67,9 +67,15 @@ bool are_all_retries(const ResponseGroup& group, const Repeats& retries) {
   return kinds.contains(Repeat::copy) || !kinds.contains(Repeat::overtaken);
 }
 
+std::string body_of(const SuccessResponse& response) {
+  return response.text.substr(std::min(response.text.find('{'), response.text.size()));
+}
+
 bool promises_work(const SuccessResponse& response) {
   return std::ranges::any_of(response.fields, [](const auto& field) {
-    return field.second == Value("queued") || field.second == Value("accepted") ||
+    const bool has_job_number =
+        field.first == "queued" && field.second.is_integer() && field.second.as_integer() > 0;
+    return has_job_number || field.second == Value("queued") || field.second == Value("accepted") ||
            field.second == Value("scheduled");
   });
 }
@@ -334,9 +340,11 @@ std::string explain_by_refusals(const InvalidRun& run) {
         });
       };
       if (f == "acquire" && std::ranges::all_of(group, grants_lock)) continue;
+      // A first attempt that fails with "duplicate" may have lost a race for a row's ID.
       const bool claims_earlier_effect =
-          !retries.empty() && std::ranges::all_of(group, [](const auto* one) {
-            return live::mentions_duplicate(one->text + one->result);
+          !retries.empty() && std::ranges::all_of(group, [&](const auto* one) {
+            return live::mentions_duplicate(one->text + one->result) &&
+                   (retries.contains(one->index) || !live::has_sign_of_failure(body_of(*one)));
           });
       if (claims_earlier_effect || are_proven_successes(group, run)) continue;
       if (known.insert(group).second) groups.push_back(std::move(group));

@@ -88,6 +88,8 @@ TEST(ErrorBodies, marks_about_something_else_do_not_count) {
   EXPECT_TRUE(reports_deleted_row(R"({"Post": {"value": 1, "deleted": true}})", "Post.value"));
   EXPECT_FALSE(reports_lack_of_funds(R"({"warning": "insufficient balance for the next one"})"));
   EXPECT_FALSE(reports_lack_of_funds(R"({"status": "completed", "next": "insufficient funds"})"));
+  EXPECT_FALSE(reports_lack_of_funds(R"({"status": "posted", "next": "insufficient funds"})"));
+  EXPECT_FALSE(reports_lack_of_funds(R"({"fee": {"reason": "waived: insufficient balance"}})"));
   EXPECT_TRUE(reports_lack_of_funds(R"({"message": "insufficient funds"})"));
   for (const std::string mark :
        {R"("receipt":{"status":"rejected"})", R"("paid":true,"mail_status":"failed")"}) {

@@ -305,6 +305,8 @@ TEST(ExitCause, a_pipe_that_exits_with_0_does_not_hide_a_crash) {
   };
   EXPECT_TRUE(is_crash(go_panic("no such entry")));
   EXPECT_TRUE(is_crash(python_uncaught("KeyError: 5")));
+  EXPECT_TRUE(is_crash(python_uncaught("KeyError: 5") + "the server exited with 1\n"));
+  EXPECT_FALSE(is_crash(python_uncaught("KeyError: 5") + "sent job 6\nbatch finished\n"));
   EXPECT_FALSE(is_crash(python_uncaught("ConnectionError: the lease has ended")));
   EXPECT_FALSE(is_crash(go_panic("no such entry"), seconds(3)));
 }

@@ -12,3 +12,8 @@ queue=(faultrig run ./target.toml -w queue --faults none --duration 2s --rate 10
 expect_exit 2 "${queue[@]}"
 expect_output 'no room.* may be refusals'
 expect_exit 1 "${queue[@]}" --set 'client.enqueue=POST /enqueue/{value}/lossy'
+# Copies of a single queue show no anomaly, so a warning has to name the missing `nodes = 1`.
+sed -i '/^nodes/d' target.toml
+sed -i 's/len(queue) >= 2/False/' node.py
+expect_exit 0 "${queue[@]}"
+expect_output '5 nodes seem to be separate servers'
