@@ -8,6 +8,7 @@
 #include <string>
 
 #include "checkers/history/shown_text.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/compose/known_systems.hpp"
 #include "live/compose/service_survey.hpp"
@@ -81,6 +82,20 @@ ClientPorts named_ports(const live::Services& services, const live::ClientPrefer
   return ports;
 }
 
+// A compose file need not declare its ports, so only the running containers show which have none.
+void mark_services_without_port(const Cluster& nodes, live::ServiceCluster& cluster,
+                                StartedTarget& target) {
+  for (Service& service : target.manifest.services) {
+    const live::ServicePlan& plan = *cluster.services()->find(service.name);
+    const auto may_listen = [&](const NodeName& node) {
+      return !target.unasked.contains(node) || !cluster.view(node).ports.empty();
+    };
+    service.node.ready_when_port_accepts =
+        plan.is_database || !plan.ports.empty() ||
+        std::ranges::any_of(replicas_among(nodes.nodes(), service.name), may_listen);
+  }
+}
+
 // Returns the choice in words, which is empty if the user has made it or the run was cancelled.
 std::string start_and_choose(const ServiceStartParts& parts, live::ServiceCluster& cluster,
                              StartedTarget& target) {
@@ -106,6 +121,7 @@ std::string start_and_choose(const ServiceStartParts& parts, live::ServiceCluste
   for (const NodeName& node : parts.cluster.nodes()) {
     if (!choice.ports.contains(node)) target.unasked.insert(node);
   }
+  mark_services_without_port(parts.cluster, cluster, target);
   return choice.description;
 }
 

@@ -134,12 +134,14 @@ TargetManifest manifest_of_services(const Services& services) {
   manifest.keeps_data = false;
   manifest.ready_within = services.ready_within;
   manifest.options.set("ask", "");
+  manifest.unstarted_services = services.unstarted;
   for (const ServicePlan& plan : services.plans) {
     if (plan.is_job) continue;
     Service& service = manifest.services.emplace_back();
     service.name = plan.name;
     service.replicas = plan.replicas;
     service.place = plan.place;
+    service.always_restarts = plan.always_restarts;
     for (const live::ServiceDependency& need : plan.needs) {
       const ServicePlan* const needed = services.find(need.service);
       if (needed != nullptr && !needed->is_job) service.depends_on.push_back(need.service);

@@ -190,6 +190,8 @@ class LiveRunner final : public InProcessRunner {
       doubt_unread_count(run);
       doubt_list_mistakes(run);
     }
+    warn_of_unlinked_nodes(run, experiment.manifest);
+    warn_of_unstarted_services(run, experiment.manifest);
     if (has_user_setup(plan, experiment.manifest)) note_missing_accounts(run);
     warn_of_blind_spots(run);
     doubt_marked_rows(run, *clients);

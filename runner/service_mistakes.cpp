@@ -49,11 +49,17 @@ std::string explain_by_late_job(const JudgedRun& run, const TargetManifest&) {
   if (warning == run.record.warnings.end()) return "";
   const auto is_explained = [&](const Verdict& verdict) {
     if (verdict.validity != Validity::invalid) return true;
-    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
-    if (broken == nullptr || broken->findings.empty()) return false;
     const auto is_early = [&](const Operation& one) {
       return precedes_first_fault(one.invoke_time, run.record);
     };
+    if (const auto* const found = std::get_if<NotLinearizable>(&verdict.evidence))
+      return std::ranges::any_of(found->core, is_early);
+    if (const auto* const found = std::get_if<NotCausal>(&verdict.evidence))
+      return std::ranges::any_of(found->operations, is_early);
+    if (const auto* const found = std::get_if<BrokenBank>(&verdict.evidence))
+      return is_early(found->first.read);
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    if (broken == nullptr || broken->findings.empty()) return false;
     const auto& first = broken->findings.front();
     // Work that has stalled gets a closer look in campaign/missing_work.cpp.
     return !strings::contains_any(first.property, {"duplicate", "stalled"}) &&
@@ -61,6 +67,32 @@ std::string explain_by_late_job(const JudgedRun& run, const TargetManifest&) {
   };
   if (!std::ranges::all_of(run.judgement.verdicts, is_explained)) return "";
   return "the load began before a job had finished: " + *warning;
+}
+
+std::string about_unstarted_services(const TargetManifest& manifest) {
+  return fmt::format(
+      "the compose file does not start {}, which may have to do this work; start it, or list it in "
+      "`x-faultrig.leave_out`",
+      fmt::join(manifest.unstarted_services, " or "));
+}
+
+// Work that never arrives, even before any fault, may be that of a worker which is turned off.
+std::string explain_by_unstarted_service(const JudgedRun& run, const TargetManifest& manifest) {
+  if (manifest.unstarted_services.empty()) return "";
+  const auto is_explained = [&](const Verdict& verdict) {
+    if (verdict.validity != Validity::invalid) return true;
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    if (broken == nullptr || broken->findings.empty()) return false;
+    return std::ranges::all_of(broken->findings,
+                               [&](const auto& one) {
+                                 return (one.property == "lost" || one.property == "stalled") &&
+                                        !one.operations.empty();
+                               }) &&
+           precedes_first_fault(broken->findings.front().operations.front().invoke_time,
+                                run.record);
+  };
+  const bool is_likely = std::ranges::all_of(run.judgement.verdicts, is_explained);
+  return is_likely ? about_unstarted_services(manifest) : "";
 }
 
 std::string explain_by_missing_setting(const JudgedRun& run, const TargetManifest& manifest) {
@@ -153,10 +185,21 @@ bool names_missing_variable_or_module(const std::string& report) {
          ruby_variable.matches_line(report);
 }
 
+void warn_of_unstarted_services(JudgedRun& run, const TargetManifest& manifest) {
+  const auto saw_no_update = [](const Verdict& verdict) {
+    return verdict.why.cause == UnknownCause::nothing_shown;
+  };
+  if (manifest.unstarted_services.empty() ||
+      std::ranges::none_of(run.judgement.verdicts, saw_no_update))
+    return;
+  run.record.warnings.push_back(about_unstarted_services(manifest));
+}
+
 void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest) {
   if (run.judgement.validity != Validity::invalid) return;
-  for (const auto explain : {explain_by_late_job, explain_by_missing_setting,
-                             explain_by_intended_exits, explain_by_emptied_folder}) {
+  for (const auto explain :
+       {explain_by_late_job, explain_by_unstarted_service, explain_by_missing_setting,
+        explain_by_intended_exits, explain_by_emptied_folder}) {
     const std::string explanation = explain(run, manifest);
     if (!explanation.empty())
       return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);

@@ -9,9 +9,12 @@
 namespace faultrig {
 
 // Makes an invalid run unknown if one of these explains it: a job that ran under load, a worker
-// that lacks a setting, a worker that exits on purpose, or a setup that wrote to a temporary
+// that was not started, lacks a setting or exits on purpose, or a setup that wrote to a temporary
 // folder.
 void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest);
+
+// Names the services that a compose file does not start, if no response showed any update.
+void warn_of_unstarted_services(JudgedRun& run, const TargetManifest& manifest);
 
 // Returns whether a crash's message and top frame say that the program lacks an environment
 // variable, a module or a library.

@@ -9,6 +9,7 @@
 #include "checkers/strings.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/readiness.hpp"
+#include "live/compose/services.hpp"
 #include "live/node/node_life.hpp"
 #include "reports/words.hpp"
 
@@ -32,7 +33,8 @@ std::string missing_sign_of_readiness(const TargetManifest& node) {
 }  // namespace
 
 bool is_about_job_under_load(const std::string& warning) {
-  return warning.ends_with(unawaited_job_advice) || warning.ends_with(undeclared_job_advice);
+  return warning.ends_with(unawaited_job_advice) || warning.ends_with(undeclared_job_advice) ||
+         warning.ends_with(live::late_job_advice);
 }
 
 ServiceStartup::ServiceStartup(Cluster& cluster, const TargetManifest& manifest,

@@ -188,8 +188,9 @@ struct TargetManifest {
   Options options;
   std::vector<VariedOption> varied;
   std::vector<ManifestAction> actions;
-  std::map<std::string, std::string> upgrade;  // options of an upgraded node, with placeholders
-  std::int64_t max_value_bytes = 0;            // 0: values must be integers
+  std::map<std::string, std::string> upgrade;   // options of an upgraded node, with placeholders
+  std::int64_t max_value_bytes = 0;             // 0: values must be integers
+  std::vector<std::string> unstarted_services;  // possible workers that a compose file disables
 };
 
 // One program of a target that has several, from a manifest or a compose file.
@@ -200,8 +201,9 @@ struct Service {
   bool gets_clients = false;
   std::string recipe;  // the bundled target that it runs; may be empty
   SourcePlace place;
-  TargetManifest node;     // how to run a replica; empty for a compose file
-  bool is_spared = false;  // no fault targets its replicas, though its links may be disturbed
+  TargetManifest node;           // how to run a replica; empty for a compose file
+  bool always_restarts = false;  // a compose file says so, and it is therefore no job
+  bool is_spared = false;        // no fault targets its replicas, though its links may be disturbed
 };
 
 // These parse a manifest. They throw UsageError with the file, line, column and closest known key.

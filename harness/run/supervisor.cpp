@@ -83,9 +83,11 @@ Supervisor::Supervisor(Cluster& cluster, const TargetManifest& manifest, const R
                                   service.node.failures.restarts;
       node.works_in_background = takes_no_calls || is_background_worker(manifest, service);
       node.may_restart = service.node.failures.restarts;
-      node.may_be_job = service.node.command.empty() && !service.gets_clients;
+      const bool is_unasked_container = service.node.command.empty() && !service.gets_clients;
+      node.may_be_job = is_unasked_container && !service.always_restarts;
+      node.may_finish_early = is_unasked_container && !service.node.ready_when_port_accepts;
       node.is_worker =
-          node.may_be_job || node.works_in_background || !service.node.ready_when_port_accepts;
+          is_unasked_container || node.works_in_background || !service.node.ready_when_port_accepts;
     }
     if (logs == nullptr) continue;
     node.log_file.emplace(logs->file("nodes") / name / "log.txt", CrashScanner::max_line_length);
@@ -112,6 +114,14 @@ void Supervisor::start(const NodeName& name) {
   read_assertions_again(node);
   ForwardingCluster::start(name);
   begin_process(node);
+}
+
+// The end of a batch does not fail the start. It is handled once the run has begun.
+NodeStatus Supervisor::status(const NodeName& name) {
+  NodeStatus current = ForwardingCluster::status(name);
+  if (startup_time_ || current.how != "exit 0" || !node_named(name).may_finish_early)
+    return current;
+  return {NodeState::running, ""};
 }
 
 int Supervisor::kill(const NodeName& name) {

@@ -40,6 +40,7 @@ class Supervisor final : public ForwardingCluster,
              std::function<Time()> clock);
 
   ClusterControls controls() override;
+  NodeStatus status(const NodeName& node) override;
   void start(const NodeName& node) override;
   // Records any exit that has already happened, and kills the node without scheduling a restart.
   // Returns how many processes were killed.
@@ -128,12 +129,13 @@ class Supervisor final : public ForwardingCluster,
     bool has_dependencies = false;
     bool works_in_background = false;  // see is_background_worker
     bool may_restart = true;
-    bool is_worker = false;        // a service that need not listen, and has never served a client
-    bool may_be_job = false;       // a worker of a compose file, which does not say what it is
-    bool has_worked = false;       // one of its processes served a client or ran for a while
-    int early_exits = 0;           // before the first fault and before it has worked
-    bool is_between_runs = false;  // a worker whose last exit had status 0
-    bool was_killed = false;       // its previous process did not exit by itself
+    bool is_worker = false;         // a service that need not listen, and has never served a client
+    bool may_be_job = false;        // a worker of a compose file, which does not say what it is
+    bool may_finish_early = false;  // a container that does not listen
+    bool has_worked = false;        // one of its processes served a client or ran for a while
+    int early_exits = 0;            // before the first fault and before it has worked
+    bool is_between_runs = false;   // a worker whose last exit had status 0
+    bool was_killed = false;        // its previous process did not exit by itself
     bool is_disk_failing = false;
     std::optional<Time> last_exit;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded

@@ -1,4 +1,5 @@
 #include "live/compose/compose_file.hpp"
+#include "live/clients/catalog.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -67,11 +68,17 @@ void fill_in_variables(YamlTree& tree, const ComposeContext& reading,
 // The key decides the type, since quotes cannot: Compose prints `port: ${PORT}` with quotes, and
 // `password: ${PIN}` has none. Everything else is text, such as the SQLSTATE 08006.
 bool takes_numbers_or_flags(std::string_view key) {
-  constexpr std::string_view keys[] = {
-      "allow_status",  "backtrace",    "check",   "cluster",    "needs_operator",
-      "port",          "ports",        "primary", "replicas",   "restart",
-      "sentinel_port", "serializable", "tls",     "tls_verify", "within"};
-  return std::ranges::count(keys, key) > 0;
+  constexpr std::string_view keys[] = {"allow_status",   "backtrace",     "check",
+                                       "needs_operator", "port",          "ports",
+                                       "restart",        "sentinel_port", "within"};
+  const auto takes_it = [&](const Key& option) {
+    return option.name == key &&
+           (option.type == KeyType::boolean || option.type == KeyType::integer);
+  };
+  return std::ranges::count(keys, key) > 0 ||
+         std::ranges::any_of(client_protocols(), [&](const ClientProtocol& protocol) {
+           return std::ranges::any_of(protocol.options, takes_it);
+         });
 }
 
 Value plain_value(std::string_view key, const YamlTree& tree) {
@@ -95,7 +102,7 @@ Value plain_value(std::string_view key, const YamlTree& tree) {
 
 struct Wish {
   ComposeOptions wish;
-  std::vector<std::string> jobs, left_out;
+  std::vector<std::string> jobs;
 };
 
 Wish read_wish(const YamlTree& root, const ComposeContext& reading) {
@@ -129,7 +136,7 @@ Wish read_wish(const YamlTree& root, const ComposeContext& reading) {
     } else if (key == "jobs") {
       all.jobs = reading.texts(value, key);
     } else if (key == "leave_out") {
-      all.left_out = reading.texts(value, key);
+      all.wish.left_out = reading.texts(value, key);
     } else {  // whoever makes the clients knows their options
       all.wish.client.set(key, plain_value(key, value), value.line, value.column);
     }
@@ -194,7 +201,7 @@ void refuse_cycle(const Services& services, const ServicePlan& plan,
 void connect(Services& services, const YamlTree& root, const Wish& wish) {
   for (ServicePlan& plan : services.plans) {
     std::erase_if(plan.needs, [&](const ServiceDependency& need) {
-      const bool is_left_out = std::ranges::count(wish.left_out, need.service) > 0;
+      const bool is_left_out = std::ranges::count(wish.wish.left_out, need.service) > 0;
       return services.find(need.service) == nullptr && (is_left_out || !need.is_required);
     });
     std::vector<std::string> needed;
@@ -360,15 +367,36 @@ ComposeContext begin_reading(const std::string& file, const VariableLookup& valu
   return {file, folder, with_env_file(folder, value_of), {}, override_file_of(file)};
 }
 
-// Compose does not print such services, so this takes the file as it was written.
+// A name in `leave_out` may be that of a service that has since been removed, so only a likely
+// typo is refused.
+void refuse_misspelled_left_out(const YamlTree& all, const Services& services) {
+  std::vector<std::string> started;
+  for (const ServicePlan& plan : services.plans) started.push_back(plan.name);
+  for (const std::string& name : services.wish.left_out) {
+    const std::string nearest = nearest_word(name, started);
+    if (all.find(name) != nullptr || nearest.empty()) continue;
+    throw services.wish.client.place().error(
+        fmt::format("`x-faultrig.leave_out` names `{}`, which is not a service of this file", name),
+        fmt::format("did you mean `{}`?", nearest));
+  }
+}
+
+// Compose does not print the services of other profiles, so this takes the file as it was written.
 void note_inactive_services(const YamlTree& source, Services& services) {
   const YamlTree* const all = source.find("services");
   if (all == nullptr) return;
+  if (source.find("include") == nullptr) refuse_misspelled_left_out(*all, services);
   for (const auto& [name, service] : all->fields) {
-    if (service.find("profiles") == nullptr || services.find(name) != nullptr) continue;
+    const ServicePlan* const plan = services.find(name);
+    const bool is_inactive = plan == nullptr ? service.find("profiles") != nullptr
+                                             : plan->replicas == 0 && !plan->is_job;
+    if (!is_inactive || std::ranges::count(services.wish.left_out, name) > 0) continue;
     services.notes.push_back(fmt::format(
-        "{}:{}: service {} has a profile and is not started; COMPOSE_PROFILES enables profiles",
-        service.is_from_override ? services.override_file : services.file, service.line, name));
+        "{}:{}: service {} has {}",
+        service.is_from_override ? services.override_file : services.file, service.line, name,
+        plan == nullptr ? "a profile and is not started; COMPOSE_PROFILES enables profiles"
+                        : "0 replicas and is not started"));
+    if (service.find("ports") == nullptr) services.unstarted.push_back(name);
   }
 }
 
@@ -386,7 +414,7 @@ Services services_of(const YamlTree& root, const std::string& project,
   services.project = project;
   for (const auto& [name, service] : found->fields) {
     refuse_service_name(name, service, reading);
-    if (!is_on(service, reading) || std::ranges::count(wish.left_out, name) > 0) continue;
+    if (!is_on(service, reading) || std::ranges::count(wish.wish.left_out, name) > 0) continue;
     // Jobs are not nodes, so this is generous. It keeps the comparisons of services below cheap.
     constexpr std::size_t max_services = 1000;
     if (services.plans.size() == max_services) {

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <filesystem>
 #include <functional>
@@ -130,6 +131,30 @@ HealthCheck read_health_check(const YamlTree& value, const ComposeContext& readi
   return check;
 }
 
+std::string read_subpath(const YamlTree& item, const ComposeContext& reading) {
+  const YamlTree* const options = item.find("volume");
+  const YamlTree* const subpath = options == nullptr ? nullptr : options->find("subpath");
+  if (subpath == nullptr) return "";
+  const fs::path path = fs::path(reading.text(*subpath, "subpath")).lexically_normal();
+  if (path.is_absolute() || std::ranges::count(path, fs::path("..")) > 0) {
+    throw reading.error(*subpath, "`subpath` must be a path within the volume");
+  }
+  return path.string();
+}
+
+// Compose prints a mode in octal or in decimal, depending on its version.
+unsigned read_mode(const YamlTree& value, const ComposeContext& reading) {
+  std::string_view text = reading.text(value, "mode");
+  const int base = text.starts_with('0') ? 8 : 10;
+  if (text.starts_with("0o")) text.remove_prefix(2);
+  unsigned mode = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), mode, base);
+  if (error != std::errc() || end != text.data() + text.size()) {
+    throw reading.error(value, "`mode` must be a number such as 0644");
+  }
+  return mode & 0777U;
+}
+
 // Parses the key `volumes`, in its short or long form. Throws UsageError.
 void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeContext& reading,
                         ServicePlan& plan) {
@@ -155,6 +180,7 @@ void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeCont
       if (kind == "bind") from = reading.path(from);
       mount = mount_from(item, from, root, reading);
       mount.to = reading.text(*target, "target");
+      if (kind == "volume") mount.subpath = read_subpath(item, reading);
       mount.is_read_only = read_only != nullptr && reading.flag(*read_only, "read_only");
     } else {
       mount = short_form(item, root, reading);
@@ -193,6 +219,7 @@ void read_file_mounts(const YamlTree& value, const std::string& kind, const std:
     if (about == nullptr) {
       throw reading.error(item, fmt::format("`{}.{}` is not declared", kind, name));
     }
+    if (const YamlTree* const mode = item.find("mode")) mount.mode = read_mode(*mode, reading);
     if (const YamlTree* const file = about->find("file")) {
       mount.kind = ServiceMount::Kind::folder;
       mount.from = reading.path(reading.text(*file, "file"));
@@ -255,6 +282,8 @@ class ServiceReader {
         {"network_mode", &ServiceReader::read_network_mode},
         {"extra_hosts", &ServiceReader::read_hosts},
         {"restart", &ServiceReader::read_restart},
+        {"stdin_open", &ServiceReader::read_terminal},
+        {"tty", &ServiceReader::read_terminal},
         {"user", &ServiceReader::read_user},
         {"working_dir", &ServiceReader::read_folder},
         {"cap_add", &ServiceReader::read_capabilities},
@@ -269,11 +298,11 @@ class ServiceReader {
   }
 
   void read_key(const std::string& key, const YamlTree& value) {
-    // These are about logs, terminals, stopping and restarting, all of which is ours here.
+    // These are about logs, stopping and restarting, all of which is ours here.
     static const std::set<std::string, std::less<>> indifferent = {
-        "annotations", "attach",      "develop",           "init",     "labels",
-        "label_file",  "logging",     "platform",          "profiles", "pull_policy",
-        "stdin_open",  "stop_signal", "stop_grace_period", "tty",      "links"};
+        "annotations", "attach",   "develop",  "init",        "labels",      "label_file",
+        "logging",     "platform", "profiles", "pull_policy", "stop_signal", "stop_grace_period",
+        "links"};
     static const std::map<std::string, const char*, std::less<>> refused = {
         {"volumes_from", "use a named volume in both services"},
         {"devices", "nodes cannot use the host's devices"},
@@ -439,6 +468,7 @@ class ServiceReader {
       if (key == "restart_policy") {
         const YamlTree* const condition = given.find("condition");
         plan_.restarts = condition == nullptr || condition->text != "none";
+        plan_.always_restarts = condition == nullptr || condition->text == "any";
       }
       if (key == "resources" && !given.fields.empty()) {
         reading_.note(given, fmt::format("the resource limits of {} are ignored", plan_.name));
@@ -527,7 +557,12 @@ class ServiceReader {
   }
 
   void read_restart(const YamlTree& value) {
-    plan_.restarts = reading_.text(value, "restart") != "no";
+    const std::string& policy = reading_.text(value, "restart");
+    plan_.restarts = policy != "no";
+    plan_.always_restarts = policy == "always" || policy == "unless-stopped";
+  }
+  void read_terminal(const YamlTree& value) {
+    plan_.keeps_input_open = plan_.keeps_input_open || value.text == "true";
   }
   void read_user(const YamlTree& value) { plan_.user = reading_.text(value, "user"); }
   void read_folder(const YamlTree& value) { plan_.folder = reading_.text(value, "working_dir"); }

@@ -37,8 +37,11 @@ class WatchedNode {
   void look(ServiceCluster& cluster) {
     ServiceView view = cluster.view(findings_.name);
     const ServiceView& before = findings_.view;
-    if (view.processes.empty() || view.ports != before.ports ||
-        view.local_ports != before.local_ports) {
+    // A worker that exits after each batch would otherwise never be found quiet.
+    const bool is_down =
+        view.processes.empty() && !(has_run_ && findings_.service->always_restarts);
+    has_run_ = has_run_ || !view.processes.empty();
+    if (is_down || view.ports != before.ports || view.local_ports != before.local_ports) {
       changed_ = SurveyClock::now();
     }
     std::erase_if(findings_.endpoints,
@@ -126,6 +129,7 @@ class WatchedNode {
   ObservedNode findings_;
   SurveyClock::time_point changed_ = SurveyClock::now();
   std::optional<ProbeHints> hints_;
+  bool has_run_ = false;
 };
 
 class Survey {
@@ -211,7 +215,8 @@ bool await_services(const ServiceSurveyContext& parts) {
     if (is_over && !measured.whole())
       throw_node_unreachable(parts.cluster, measured, parts.timeout, &parts.folder);
     const auto may_be_job = [](const ObservedNode& node) {
-      return node.view.ports.empty() && node.unchanged_for < quiet_period &&
+      const bool is_between_batches = node.service->always_restarts && node.view.processes.empty();
+      return node.view.ports.empty() && node.unchanged_for < quiet_period && !is_between_batches &&
              !is_idle(node.view.processes);
     };
     if (is_over || (measured.whole() && std::ranges::none_of(survey.findings(), may_be_job)))

@@ -41,7 +41,9 @@ struct ServiceMount {
   std::string from;  // a volume's name (empty if anonymous), an absolute path, or the content
   std::string to;    // the path in the container
   bool is_read_only = false;
-  bool is_in_memory = false;  // a volume of the type tmpfs
+  bool is_in_memory = false;          // a volume of the type tmpfs
+  std::string subpath = {};           // the part of a volume that is mounted; empty for all of it
+  std::optional<unsigned> mode = {};  // the permissions of a text
 };
 
 // The lower bound of HealthCheck::healthy_within, which allows for slow hosts.
@@ -101,7 +103,9 @@ struct ServicePlan {
   Value::Map host_settings;  // additional fields for Docker's HostConfig
   std::vector<int> ports;    // the container ports that the file declares
   int replicas = 1;
-  bool restarts = false;  // it is restarted if it exits before the cluster is ready
+  bool restarts = false;         // it is restarted if it exits before the cluster is ready
+  bool always_restarts = false;  // even after status 0, so that such an exit does not make it a job
+  bool keeps_input_open = false;  // as a shell needs in order to keep running
   bool is_job = false;
   bool is_database = false;  // guessed from the name of its image
 };
@@ -115,7 +119,7 @@ struct ServiceNode {
 // The block x-faultrig.
 struct ComposeOptions {
   std::vector<std::string> ask;  // the services that clients use; if empty, chosen by probing
-  std::vector<std::string> workloads, consistency_models;
+  std::vector<std::string> workloads, consistency_models, left_out;
   std::string leader_log;
   FailurePolicy failures;
   Options client;  // as [client] of a manifest: protocol, port, isolation ...
@@ -133,6 +137,9 @@ inline std::string normalized_project(const std::string& project) {
   return name;
 }
 
+// Ends the warning about a service that exited with status 0 under load, and stayed down.
+inline constexpr const char* late_job_advice = "to x-faultrig so that the run waits for it";
+
 struct Services {
   std::string file;  // absolute
   std::string project;
@@ -144,6 +151,8 @@ struct Services {
   // The addresses of all nodes and client hosts, if the file fixes any. Otherwise empty.
   std::map<std::string, std::uint32_t> addresses;
   ComposeOptions wish;
+  // Services without published ports that a profile or zero replicas keep from starting.
+  std::vector<std::string> unstarted;
   std::vector<std::string> notes;                  // settings that are not honored, with locations
   std::chrono::milliseconds ready_within{60'000};  // the start-up timeout, from the health checks
 

@@ -60,6 +60,10 @@ std::string answer(const std::string& line, DiskState& state, MountedDisk& mount
     state.gate.begin_power_failure();
     return "ok";
   }
+  if (request == "sync") {
+    state.log.sync_all();
+    return "ok";
+  }
   if (request == "power") return fail_power(state, mounted, random);
   if (request == "crash") {
     CrashPointRule rule{{}, amount != 0};

@@ -129,6 +129,8 @@ std::string NodeDisk::send_request(const std::string& request) {
   return answer;
 }
 
+void NodeDisk::make_durable() { send_request("sync"); }
+
 void NodeDisk::begin_power_failure() { send_request("cut"); }
 
 PowerLoss NodeDisk::fail_power() {

@@ -32,6 +32,8 @@ class NodeDisk {
   NodeDisk(NodeDisk&& other) noexcept;
   NodeDisk& operator=(NodeDisk&&) = delete;
 
+  // Keeps all changes so far from being lost.
+  void make_durable();
   // From now on a sync does not return. Kill the node next, and then call fail_power().
   void begin_power_failure();
   // Loses unsynced changes, as a power failure would. The node must not be running. The result's
@@ -71,6 +73,9 @@ class NodeDisks {
            const std::string& space = "");
   // Throws EnvironmentError when the node has none.
   NodeDisk& of(const NodeName& node);
+  void make_durable() {
+    for (auto& entry : disks_) entry.second.make_durable();
+  }
 
  private:
   std::map<NodeName, NodeDisk> disks_;

@@ -94,6 +94,8 @@ std::string creation(const ContainerPlan& plan) {
   if (plan.has_input) {
     config.emplace_back("OpenStdin", true);
     config.emplace_back("StdinOnce", true);
+  } else if (plan.keeps_input_open) {
+    config.emplace_back("OpenStdin", true);
   }
   return to_json(Value(std::move(config)));
 }

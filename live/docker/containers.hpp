@@ -44,6 +44,7 @@ struct ContainerPlan {
   std::vector<std::string> capabilities;  // in addition to Docker's defaults: "SYS_PTRACE"
   // Keeps standard input open until the first client that attached to it disconnects.
   bool has_input = false;
+  bool keeps_input_open = false;  // for as long as it runs, although nobody writes to it
   // A TCP port of the container to publish on the Docker host, at the address `publish_at` and a
   // port that Docker chooses; 0 for none.
   std::uint16_t published_port = 0;

@@ -60,6 +60,8 @@ class ServicePlanner {
     }
     node.labels = run_.labels();
     node.user = service.user;
+    // A job that reads its input would never finish.
+    node.keeps_input_open = service.keeps_input_open && !service.is_job;
     node.folder = service.folder;
     node.capabilities = service.capabilities;
     node.host_settings = service.host_settings;
@@ -207,8 +209,11 @@ ServiceContainers plan_services(const Services& services, const ClusterParts& pa
     add_sdk_output(planned.nodes.nodes.back(), service, places[i]);
     planned.checks.push_back(planner.check_of(service));
     std::vector<std::string> known = hosts;
-    for (const auto& [name, address] : service.hosts) {
-      known.push_back(fmt::format("{}:{}", name, address));
+    for (const ServicePlan& user : services.plans) {  // a job uses the network of a node
+      if (&user != &service && !(user.is_job && machine_for(services, user) == i)) continue;
+      for (const auto& [name, address] : user.hosts) {
+        known.push_back(fmt::format("{}:{}", name, address));
+      }
     }
     planned.nodes.holders.push_back(plan_holder(engine, run, parts.programs, nodes[i], known));
     if (!service.host_name.empty() && service.replicas == 1) {

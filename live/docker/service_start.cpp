@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 
@@ -16,6 +17,18 @@ using std::chrono::steady_clock;
 constexpr auto rest_before_restart = std::chrono::seconds(1);
 // A container of a database's image may run only its tools, and never listen.
 constexpr auto max_wait_for_port = std::chrono::seconds(30);
+
+// Until then, another service may still be installing the program in a shared volume.
+constexpr int max_starts_without_program = 20;
+
+bool lacks_program(const std::filesystem::path& log) {
+  constexpr std::size_t length_of_stack_trace = 20;
+  return std::ranges::any_of(last_lines(log, length_of_stack_trace), [](const std::string& line) {
+    return strings::contains_any(
+        line, {"can't open file", "No module named", "Cannot find module", "cannot load such file",
+               "Could not open input file", "Unable to access jarfile", "command not found"});
+  });
+}
 
 // The last line says best what is wrong.
 std::string last_line_of(std::string text) {
@@ -30,8 +43,9 @@ std::string last_line_of(std::string text) {
 }  // namespace
 
 void ServiceStart::add_node(const ServicePlan& service, const NodeName& node, NodeRunner& runner,
-                            HealthCheck check) {
+                            std::filesystem::path log, HealthCheck check) {
   Member member{&service, node, &runner};
+  member.log = std::move(log);
   member.check = std::move(check);
   members_.push_back(std::move(member));
 }
@@ -56,13 +70,17 @@ bool ServiceStart::was_job(const NodeName& node) const {
 bool ServiceStart::holds(const NodeName& node) {
   if (is_complete_) return false;
   const auto found = std::ranges::find(members_, node, &Member::name);
-  return found != members_.end() && (!found->is_started || found->service->restarts);
+  return found != members_.end() &&
+         (!found->is_started || found->service->restarts ||
+          (!found->is_server && found->runner->status().how == "exit 0"));
 }
 
-void ServiceStart::advance() {
+void ServiceStart::advance(const std::function<void()>& after_job) {
   if (is_complete_) return;
   for (Member& member : members_) {
-    if (member.is_started) poll_member(member);
+    if (!member.is_started || member.is_done) continue;
+    poll_member(member);
+    if (member.is_done) after_job();
   }
   for (Member& member : members_) {
     if (member.is_started || !unmet_dependencies(member).empty()) continue;
@@ -73,7 +91,6 @@ void ServiceStart::advance() {
 }
 
 void ServiceStart::poll_member(Member& member) {
-  if (member.is_done) return;
   const bool is_job = member.own != nullptr;
   const NodeStatus status = member.runner->status();
   if (status.state != NodeState::exited) {
@@ -81,8 +98,9 @@ void ServiceStart::poll_member(Member& member) {
     if (!is_job || is_awaited_healthy(member)) poll_health(member);
     return;
   }
-  member.is_healthy = false;
-  member.is_done = status.how == "exit 0" && !member.is_server;
+  const bool has_finished = status.how == "exit 0" && !member.is_server;
+  member.is_done = has_finished && (is_job || !member.service->always_restarts);
+  member.is_healthy = has_finished;  // if it is not done, it is a worker between two batches
   if (member.is_done) return;
   if (is_job && !member.service->restarts) {
     throw EnvironmentError("cannot get the target ready:",
@@ -92,6 +110,13 @@ void ServiceStart::poll_member(Member& member) {
   // Many programs exit until the service they need is up, and rely on being restarted.
   if (!member.service->restarts) return;
   if (steady_clock::now() - member.started_at < rest_before_restart) return;
+  member.failed_starts = lacks_program(member.log) && !has_finished ? member.failed_starts + 1 : 0;
+  if (member.failed_starts == max_starts_without_program) {
+    throw EnvironmentError("cannot get the target ready:",
+                           fmt::format("{} ended with {} in each of {} attempts", member.name,
+                                       status.how, member.failed_starts),
+                           0, last_output_of(member));
+  }
   member.runner->start();
   member.started_at = steady_clock::now();
 }
@@ -136,6 +161,13 @@ void ServiceStart::poll_health(Member& member) {
   member.is_healthy = result.exit_code == 0;
   member.check_output = result.output;
   if (member.is_healthy || steady_clock::now() - member.started_at < check.healthy_within) return;
+  // A worker often inherits the health check of a server, and Compose lets it run.
+  if (!member.is_server && !is_awaited_healthy(member)) {
+    member.is_healthy = true;
+    warnings_.push_back(fmt::format("{} is unhealthy, but no service waits for it: {}", member.name,
+                                    last_line_of(result.output)));
+    return;
+  }
   throw EnvironmentError("cannot get the target ready:",
                          fmt::format("the health check of {} does not pass", member.name), 0,
                          fmt::format("it exited with status {} and printed: {}", result.exit_code,

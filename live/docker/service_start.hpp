@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <future>
 #include <memory>
 #include <optional>
@@ -24,7 +25,7 @@ class ServiceStart {
   // Registers a node for `advance` to start once its dependencies are met. `service` and `runner`
   // must outlive this.
   void add_node(const ServicePlan& service, const NodeName& node, NodeRunner& runner,
-                HealthCheck check);
+                std::filesystem::path log, HealthCheck check);
   // Registers a service that runs once and exits, for `advance` to start once its dependencies are
   // met.
   void add_job(const ServicePlan& service, std::unique_ptr<NodeRunner> runner,
@@ -38,9 +39,10 @@ class ServiceStart {
 
   // Returns whether this object is still responsible for starting or restarting the node.
   bool holds(const NodeName& node);
-  // Starts the services whose dependencies are met. Throws EnvironmentError if one will never be
-  // ready, because a job or a health check has failed.
-  void advance();
+  // Starts the services whose dependencies are met, and calls `after_job` when a job has finished.
+  // Throws EnvironmentError if one will never be ready, because a job or a health check has failed.
+  void advance(const std::function<void()>& after_job);
+  const std::vector<std::string>& warnings() const { return warnings_; }
   // Returns the services that are not ready, each with a reason such as "it waits for db".
   std::vector<Connectivity::Broken> missing() const;
   void end_jobs();  // kills the jobs that are still running
@@ -55,7 +57,8 @@ class ServiceStart {
     bool is_server = false;
     bool is_started = false;
     bool is_healthy = false;
-    bool is_done = false;  // a job that did its work
+    bool is_done = false;   // a job that did its work
+    int failed_starts = 0;  // in a row, for lack of a program or a module
     std::chrono::steady_clock::time_point started_at = {};
     HealthCheck check = {};  // without a command: it is healthy once it runs
     std::string check_output = {};
@@ -78,6 +81,7 @@ class ServiceStart {
   bool has_reached(const Member& member, ServiceState state) const;
 
   std::vector<Member> members_;
+  std::vector<std::string> warnings_;
   bool is_complete_ = false;
 };
 

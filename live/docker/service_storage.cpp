@@ -129,6 +129,8 @@ fs::path ServiceStorage::add_mount(ContainerPlan& container, const std::string& 
   std::ranges::replace(file, '/', '_');
   if (mount.kind == MountKind::text) {  // it is no data, so faults spare it
     write_file(place.folder / file, mount.from);
+    // Its owner is root, whichever user the container has, so everyone must be able to read it.
+    if (mount.mode) ::chmod((place.folder / file).c_str(), *mount.mode | 0444U);
     bind(place.folder / file);
     return {};
   }
@@ -157,11 +159,13 @@ fs::path ServiceStorage::add_mount(ContainerPlan& container, const std::string& 
       make_open_folder(store.path);
     }
   }
-  if (mount.kind == MountKind::volume) {
+  if (mount.kind == MountKind::volume && mount.subpath.empty()) {
     bind(store.path);
     return store.path;
   }
-  const fs::path part = real_path(mount.from).lexically_relative(key);
+  const fs::path part = mount.kind == MountKind::volume
+                            ? fs::path(mount.subpath)
+                            : real_path(mount.from).lexically_relative(key);
   const fs::path from = part == "." ? store.path : store.path / part;
   if (!fs::exists(from)) make_open_folder(from);
   bind(from);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -43,6 +44,7 @@ class SwitchedDocker final : public SwitchedCluster, public ServiceCluster {
 
   void start(const NodeName& node) override {
     if (started_early_.erase(node) > 0) return;
+    restarted_.insert(node);
     node_clocks().note_start(known(node));
     runner(node).start();
   }
@@ -92,7 +94,7 @@ class SwitchedDocker final : public SwitchedCluster, public ServiceCluster {
   const Services* services_;                                  // nullptr: a manifest's nodes
   std::vector<NodeName> members_ = SwitchedCluster::nodes();  // without those that were jobs
   ServiceStart order_;
-  std::set<NodeName> started_early_, listeners_;
+  std::set<NodeName> started_early_, restarted_, listeners_;
   std::map<NodeName, std::uint16_t> client_ports_;
   std::exception_ptr start_failure_;
   std::vector<std::string> start_notes_;
@@ -271,7 +273,7 @@ void SwitchedDocker::order_services(const ServiceContainers& planned, const RunF
   if (services_ == nullptr) return;
   for (std::size_t i = 0; i < nodes().size(); ++i) {
     order_.add_node(services_->plans[services_->nodes[i].service], nodes()[i], runner(nodes()[i]),
-                    planned.checks[i]);
+                    places_[i].log(), planned.checks[i]);
     const std::string& service = services_->plans[services_->nodes[i].service].name;
     if (std::ranges::count(services_->wish.ask, service) > 0) order_.keep_as_node(nodes()[i]);
     node_clocks().note_start(nodes()[i]);
@@ -290,7 +292,7 @@ void SwitchedDocker::order_services(const ServiceContainers& planned, const RunF
 }
 
 std::vector<Connectivity::Broken> SwitchedDocker::advance() {
-  order_.advance();
+  order_.advance([&] { node_disks().make_durable(); });  // as for a manifest's [setup]
   const auto was_job = [&](const NodeName& node) { return order_.was_job(node); };
   if (std::ranges::all_of(members_, was_job)) {
     throw EnvironmentError("cannot get the target ready:", "every service has exited with status 0",
@@ -375,13 +377,27 @@ std::vector<std::string> SwitchedDocker::remarks() {
                     "lose power together, as with --faults power-all",
                     disk.name, fmt::join(disk.users, " and ")));
   }
-  for (const NodeName& node : members_) {
-    if (services_ == nullptr || listeners_.contains(node) || runner(node).status().how != "exit 0")
-      continue;
-    all.push_back(
-        fmt::format("{0} exited with status 0 during the run; if it is a set-up job, add "
-                    "`jobs: [{0}]` to x-faultrig so that the run waits for it",
-                    node));
+  if (services_ == nullptr) return all;
+  std::ranges::copy(order_.warnings(), std::back_inserter(all));
+  for (const ServiceNode& node : services_->nodes) {
+    if (std::ranges::count(members_, node.name) == 0) continue;
+    const ServicePlan& service = services_->plans[node.service];
+    if (listeners_.contains(node.name)) {
+      if (service.replicas == 1 || node.name != service.name + "-1" ||
+          client_ports_.contains(node.name))
+        continue;
+      all.push_back(fmt::format(
+          "{0} has {1} replicas, but no DNS server rotates them, so a caller of the name {0} may "
+          "have used only {0}-1; to spread the load, list {0}-1 to {0}-{1} in the caller's "
+          "settings",
+          service.name, service.replicas));
+    } else if (!service.always_restarts && !restarted_.contains(node.name) &&
+               runner(node.name).status().how == "exit 0") {
+      all.push_back(fmt::format(
+          "{0} exited with status 0 during the run; if it is a worker, give it `restart: always`, "
+          "or else add `jobs: [{1}]` {2}",
+          node.name, service.name, late_job_advice));
+    }
   }
   return all;
 }

@@ -89,7 +89,7 @@ std::string words_for_listeners(const std::vector<ListeningSocket>& sockets,
                        elsewhere);
   }
   return fmt::format(
-      "it listens on port {}, not on {}; correct its `port`, or allow more time with --ready 60s",
+      "it listens on port {}, not on {}; correct its `port`, or allow more time with --ready",
       fmt::join(ports, ", "), wanted.port);
 }
 

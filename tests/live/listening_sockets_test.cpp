@@ -33,7 +33,7 @@ TEST(ListeningSockets, tell_why_nobody_gets_through) {
             "it listens on 127.0.0.1 only; configure it to listen on {address} or on 0.0.0.0");
   EXPECT_EQ(words_for_listeners({{"0.0.0.0", 80}, {"0.0.0.0", 22}}, wanted),
             "it listens on port 22, 80, not on 7000; correct its `port`, or allow more time with "
-            "--ready 60s");
+            "--ready");
   EXPECT_NE(words_for_listeners({}, wanted).find("--ready"), std::string::npos);
 }
 
