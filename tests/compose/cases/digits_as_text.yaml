@@ -6,6 +6,7 @@ x-faultrig:
   protocol: postgres
   port: "5432"
   primary: true
+  schema_changes: true
   user: "007"
   password: ${PIN:-012345}
   database: "true"
@@ -18,5 +19,6 @@ x-faultrig:
 #= clients port: 5432
 #= clients primary: true
 #= clients protocol: "postgres"
+#= clients schema_changes: true
 #= clients unknown: ["08006"]
 #= clients user: "007"
