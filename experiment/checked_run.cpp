@@ -160,7 +160,8 @@ void quote_usual_error(JudgedRun& run) {
                                              kind.first, printable(error_for_users(kind.second)));
       if (kind.first == "acquire" && is_lock_refusal(kind.second)) {
         verdict.reasons.front() +=
-            ", although their locks were new; check the field that holds {key}";
+            ", although this run had not used their locks; check the field that holds {key}, and "
+            "that the system starts without the locks of an earlier run";
       }
     }
   }

@@ -17,21 +17,28 @@ namespace {
 bool is_about_other_role(const std::string& line) {
   static const LogExpression denial(
       R"((?:no longer|not|lost|losing|leaving|was|former|old|previous) (?:an? |the )?)"
-      R"((?:leader|primary)|step(?:s|ped|ping)?[ _-]?down|resign|demot|)"
-      R"((?:leader|primary)\W* ?(?:to|[-=]>) ?\W*(?:follower|candidate|backup|secondary))");
+      R"((?:leader|primary|master)|step(?:s|ped|ping)?[ _-]?down|resign|demot|)"
+      R"((?:leader|primary|master)\W* ?(?:to|[-=]>) ?\W*)"
+      R"((?:follower|candidate|backup|secondary|slave))");
   static const LogExpression promotion(
-      R"((?:bec[ao]m\w+|elected|promoted to|[-=]>|now) ?(?:an? |the )?(?:leader|primary)\b)");
+      R"((?:bec[ao]m\w+|elected|promoted to|[-=]>|now) ?(?:an? |the )?)"
+      R"((?:leader|primary|master)\b)");
   const std::string text = strings::lower_case(line);
   const auto has = [&](const char* word) { return text.find(word) != std::string::npos; };
   if (denial.matches_line(text) && !promotion.matches_line(text)) return true;
-  return (has("candidate") || has("follower")) && !has("lead") && !has("won") && !has("primary");
+  // A node may call the role anything, as in "candidate -> coordinator".
+  static const LogExpression change(R"(candidate\W* ?[-=]> ?\W*(?<role>[a-z]+))");
+  const std::string role = change.fields_in(text).value_or(Value::map({})).string_or("role", "");
+  if (!role.empty() && !strings::contains_any(role, {"follower", "candidate", "pre"})) return false;
+  return (has("candidate") || has("follower")) && !has("lead") && !has("won") && !has("primary") &&
+         !has("master");
 }
 
 // Such as "became leader" or "n1 is the leader", when n1 logs it.
 bool is_claim_to_lead(const std::string& line, const NodeName& node) {
   static const LogExpression claim(
       R"(\b(?:[Bb]ec[ao]m\w+|[Ww]on|[Ww]ins|I am|I'm|[Ee]lected|[Ee]nter\w+|)"
-      R"([Pp]romoted|(?:to|[-=]>) ?(?:LEADER|[Ll]eader))\b|)"
+      R"([Pp]romoted)\b|(?:\bto|[-=]>) ?(?:LEADER|[Ll]eader|MASTER|[Mm]aster)\b|)"
       R"((?:^|[^\w ] ?|now )[Ll]ead(?:er|ing) (?:in|at|for|of) )");
   return claim.matches_line(line) || line.find(node + " is ") != line.npos;
 }
@@ -71,7 +78,8 @@ bool is_about_other_leader(const std::string& line, const NodeName& node,
 ElectionWatch::ElectionWatch(const TargetManifest& manifest, const RunPlan& plan)
     : leader_event_(manifest.has_one_leader_per_term ? manifest.leader_event : ""),
       ends_run_(plan.stop_on_anomaly && plan.expected_checker.empty()),
-      has_command_(!manifest.leader_command.empty()) {}
+      has_command_(!manifest.leader_command.empty()),
+      is_required_(manifest.demands_one_leader_per_term) {}
 
 RunHooks ElectionWatch::attach(RunParts& parts) {
   if (leader_event_.empty()) return {};
@@ -157,8 +165,10 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
 void ElectionWatch::note_in(RunRecord& record) {
   record.terms_checked = leaders_.size();
   if (has_command_ && !leader_event_.empty() && record.main_ended && !has_seen_leader_) {
-    record.warnings.emplace_back(
-        "leaders were not checked: `roles.leader_command` never succeeded on any node");
+    if (is_required_ && !record.status) record.status.emplace();
+    (is_required_ ? record.status->not_checked : record.warnings)
+        .emplace_back(
+            "leaders were not checked: `roles.leader_command` never succeeded on any node");
   }
   if (leaders_.empty() && nodes_.size() > 1 && early_leaders_.size() == nodes_.size()) {
     record.warnings.emplace_back(

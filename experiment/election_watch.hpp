@@ -48,6 +48,7 @@ class ElectionWatch final : public RunObserver {
   std::string leader_event_;  // empty: nothing is checked
   bool ends_run_;
   bool has_command_;  // the leader is found by `roles.leader_command`
+  bool is_required_;  // the manifest asks for this check itself
   bool has_seen_leader_ = false;
   std::vector<NodeName> nodes_;
   std::map<std::pair<Value, std::int64_t>, Claim> leaders_;  // by group and term

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -22,18 +23,45 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A store's own log may also end in .log, so only the usual names of a server's output count.
-bool may_hold_data(const fs::path& name) {
+// SQLite, LevelDB, RocksDB, LMDB, H2 and Redis name their files in these ways.
+bool is_database_file(std::string_view path) {
+  return strings::contains_any(path, {".db", ".sqlite", ".ldb", ".sst", ".mdb", ".rdb", ".aof",
+                                      "/CURRENT", "/MANIFEST-", "/OPTIONS-", "/IDENTITY"}) ||
+         path.ends_with("/LOG") || path.ends_with("/LOG.old");
+}
+
+// Whether most of the first lines have a log level, as a store's own records would not.
+bool reads_like_output(const fs::path& path) {
+  constexpr std::size_t sample_size = 4096;
+  std::string sample(sample_size, '\0');
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return false;
+  file.read(sample.data(), sample_size);
+  sample.resize(static_cast<std::size_t>(file.gcount()));
+  const std::vector<std::string_view> lines = strings::words(sample, "\n");
+  const auto has_level = [](std::string_view line) {
+    return strings::contains_any(line, {"INFO", "WARN", "ERROR", "DEBUG", "NOTICE",
+                                        "level=", "\"level\":", "[info]", "[notice]", " HTTP/1."});
+  };
+  return 2 * std::ranges::count_if(lines, has_level) > std::ssize(lines);
+}
+
+// A store's own log may also end in .log, so such a file is told by its name or its lines. Lock
+// files are the data of a lock server.
+bool may_hold_data(const fs::path& path, std::string_view workload) {
   constexpr std::string_view other_kinds[] = {".pid", ".lock", ".conf",       ".cfg", ".cnf",
                                               ".ini", ".toml", ".properties", ".pem", ".crt",
                                               ".out", ".err",  ".hcl"};
   constexpr std::string_view settings[] = {"pid", "config", "settings"};
-  const std::string stem = name.stem(), extension = name.extension();
+  const std::string name = path.filename(), stem = path.stem(), extension = path.extension();
+  if (extension == ".lock" && (workload == "lock" || workload == "fencing")) return true;
+  if (strings::is_among(stem, settings) && is_database_file(name)) return true;
   if (strings::is_among(extension, other_kinds) || strings::is_among(stem, settings)) return false;
   if (name == "app.log" || name == "application.log") return false;
-  return extension != ".log" ||
-         !strings::contains_any(
-             stem, {"server", "error", "access", "stdout", "output", "stderr", "debug", "console"});
+  if (extension != ".log") return true;
+  return !strings::contains_any(stem, {"server", "error", "access", "stdout", "output", "stderr",
+                                       "debug", "console"}) &&
+         !reads_like_output(path);
 }
 
 // Whether the text is the pattern with something in place of each {placeholder}.
@@ -74,13 +102,6 @@ bool is_from_manifest(const fs::path& path, const TargetManifest& manifest) {
          });
 }
 
-// SQLite, LevelDB, RocksDB, LMDB, H2 and Redis name their files in these ways.
-bool is_database_file(std::string_view path) {
-  return strings::contains_any(path, {".db", ".sqlite", ".ldb", ".sst", ".mdb", ".rdb", ".aof",
-                                      "/CURRENT", "/MANIFEST-", "/OPTIONS-", "/IDENTITY"}) ||
-         path.ends_with("/LOG") || path.ends_with("/LOG.old");
-}
-
 bool is_log_file(const fs::path& path) {
   return path.extension() == ".log" ||
          (path.extension() == ".txt" && strings::contains(path.stem().string(), "log"));
@@ -94,12 +115,13 @@ bool is_volume_for_logs(const fs::path& path) {
 bool has_volumes(const RunPlan& plan) { return names_compose_file(plan.target); }
 
 // Beside a database file elsewhere, empty files are mere markers, and any log is a server's output.
-bool has_data(const fs::path& folder, const TargetManifest& manifest, bool has_database = false) {
+bool has_data(const fs::path& folder, const TargetManifest& manifest, const RunPlan& plan,
+              bool has_database = false) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
        entry.increment(error)) {
     if (is_volume_for_logs(entry->path())) entry.disable_recursion_pending();
-    if (!entry->is_regular_file(error) || !may_hold_data(entry->path().filename())) continue;
+    if (!entry->is_regular_file(error) || !may_hold_data(entry->path(), plan.workload)) continue;
     if (has_database && (entry->file_size(error) == 0 || is_log_file(entry->path()))) continue;
     if (!is_from_manifest(entry->path(), manifest)) return true;
   }
@@ -131,7 +153,7 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
     if (!fs::exists(node / discarded_file_note, missing)) return;
     const std::string file = read_file(node / discarded_file_note);
     const bool is_database = is_database_file(file);
-    if ((is_store || is_database) && !has_data(node / "data", manifest, is_database))
+    if ((is_store || is_database) && !has_data(node / "data", manifest, record.plan, is_database))
       record.discarded_file = file;
   };
   for (const Service& service : manifest.services) {
@@ -145,8 +167,8 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
   }
   if (!record.main_ended || std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
         const fs::path shared = path_of(node, "shared");
-        return has_data(path_of(node, "data"), manifest) ||
-               (fs::exists(shared) && has_data(shared, manifest));
+        return has_data(path_of(node, "data"), manifest, record.plan) ||
+               (fs::exists(shared) && has_data(shared, manifest, record.plan));
       })) {
     return;
   }

@@ -18,3 +18,5 @@ expect_exit 0 faultrig run --plan plan.toml --set target.mode=var
 sed -i s/kill-one/power-one/ plan.toml
 expect_exit 2 faultrig run --plan plan.toml --set target.mode=var
 expect_output 'outlived a power failure of all nodes'
+# A database may be named like a file of settings.
+expect_exit 0 faultrig run --plan plan.toml --set target.mode=settings

@@ -19,6 +19,12 @@ expect_output 'seems to match other nodes too: n. logged .entering candidate sta
 sed 's/^leader_log = .*/leader_command = ["false"]/' target.toml >command.toml
 expect_exit 0 faultrig run ./command.toml --faults none --duration 1s --rate 40
 expect_output 'leaders were not checked: .roles.leader_command. never succeeded'
+echo 'one_leader_per_term = true' >>command.toml
+expect_exit 2 faultrig run ./command.toml --faults none --duration 1s --rate 40
+expect_output 'leader_command. never succeeded'
+sed 's/leader at term/master, term/' target.toml >master.toml
+expect_exit 1 faultrig run ./master.toml --faults none --duration 1s --rate 40 --set target.mode=masters
+expect_output 'Two leaders in term 2'
 sed 's/^leader_log = .*/leader_command = ["true"]/' target.toml >command.toml
 expect_exit 0 faultrig run ./command.toml --faults none --duration 1s --rate 40
 expect_output 'faults may have missed the leader'

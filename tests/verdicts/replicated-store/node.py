@@ -18,6 +18,8 @@ items = dict(line.split() for line in journal)
 print(f"{node if mode == 'all-lead' else 'n1'} is the leader at term 1", flush=True)
 if mode == "candidates":
     print("entering candidate state at term 2", flush=True)
+if mode == "masters":
+    print("state change: candidate -> master, term 2", flush=True)
 if mode == "steps-down":
     print("became leader at term 6" if node == "n1" else "no longer leader at term 6", flush=True)
 if mode == "hears-of-winner":
