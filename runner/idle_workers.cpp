@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <string>
+#include <variant>
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
@@ -61,9 +63,10 @@ std::size_t acknowledged_updates(const JudgedRun& run) {
   return elements.size() + others;
 }
 
-// A query with GROUP BY may return the whole backlog as one row that ends with its count.
+// A query with GROUP BY or HAVING may return the whole backlog as one row that ends with its count.
 std::size_t backlog_of(const BrokenInvariant& broken, const TargetManifest& manifest) {
-  static const LogExpression counts(R"(count\([^)]*\)(\s+as\s+\w+)?\s+from\b.*\bgroup by\b)");
+  static const LogExpression counts(
+      R"(count\([^)]*\)(\s+as\s+\w+)?\s+from\b.*\b(group by|having)\b)");
   static const LogExpression last_number(R"((\d+)\]\)$)");
   const auto invariant =
       std::ranges::find(manifest.invariants, broken.property, &SqlInvariant::name);
@@ -74,21 +77,61 @@ std::size_t backlog_of(const BrokenInvariant& broken, const TargetManifest& mani
   return static_cast<std::size_t>(last_number.number_in(broken.what, 1).value_or(1));
 }
 
+bool breaks_only_invariants(const JudgedRun& run) {
+  return std::ranges::none_of(run.judgement.verdicts, [](const Verdict& verdict) {
+    return verdict.validity == Validity::invalid && verdict.checker != checks::invariants;
+  });
+}
+
 // Whether the only anomalies are eventual invariants, and one has a row left for every update.
 bool has_untouched_backlog(const JudgedRun& run, const TargetManifest& manifest) {
-  const auto is_other_anomaly = [](const Verdict& verdict) {
-    return verdict.validity == Validity::invalid && verdict.checker != checks::invariants;
-  };
   std::set<std::size_t> rows;
   for (const BrokenInvariant& broken : run.record.broken_invariants)
     rows.insert(backlog_of(broken, manifest));
   return !rows.empty() && !rows.contains(0) && *rows.rbegin() >= acknowledged_updates(run) &&
-         std::ranges::none_of(run.judgement.verdicts, is_other_anomaly);
+         breaks_only_invariants(run);
+}
+
+// Whether work is missing or an invariant is broken, and nothing else is wrong.
+bool may_only_lack_work(const JudgedRun& run) {
+  return std::ranges::all_of(run.judgement.verdicts, [](const Verdict& verdict) {
+    if (verdict.validity != Validity::invalid || verdict.checker == checks::invariants) return true;
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    return broken != nullptr && std::ranges::all_of(broken->findings, [](const auto& one) {
+             return one.property == "lost" || one.property == "stalled";
+           });
+  });
+}
+
+// Returns what a worker still logs at the end if its database rejects its settings, which no fault
+// changes. Otherwise returns an empty string.
+std::string rejected_settings(const RunRecord& record, const TargetManifest& manifest) {
+  constexpr int last_messages = 3;
+  static const LogExpression rejection(
+      R"((database|role) \\?"[^"]+" does not exist|password authentication failed|)"
+      R"(Unknown database '|Access denied for user|\b(NOAUTH|WRONGPASS) )");
+  for (const NodeRecord& node : record.nodes) {
+    if (!is_worker(node.name, manifest)) continue;
+    int lines_left = last_messages;
+    for (const std::string& line : node.log_tail | std::views::reverse) {
+      if (line.empty() || line.starts_with(' ') || line.starts_with('\t')) continue;  // a stack
+      if (lines_left-- == 0) break;
+      if (!rejection.matches_line(line)) continue;
+      return fmt::format(
+          "service {} cannot use its database, so check its `environment`. It logged: {}",
+          node.name, printable(line));
+    }
+  }
+  return "";
 }
 
 }  // namespace
 
 void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest) {
+  if (const std::string why = rejected_settings(run.record, manifest);
+      !why.empty() && may_only_lack_work(run)) {
+    return downgrade_anomalies(why, run.judgement, UnknownCause::undecided);
+  }
   const bool has_backlog = has_untouched_backlog(run, manifest);
   if (!has_backlog && !shows_no_update(run, manifest)) return;
   if (const Crash* const crash = crash_of_workers_only(run.record, manifest);

@@ -45,15 +45,24 @@ bool DrainProgress::has_advanced(const Value::List& rows) {
   return has_changed;
 }
 
-std::string without_limit(const std::string& sql) {
-  static const LogExpression final_limit(R"(\slimit\s+[1-9]\d*[\s;]*$)");
-  const std::string text = strings::lower_case(sql);
-  return final_limit.matches_line(text) ? sql.substr(0, text.rfind("limit")) : sql;
+std::string without_limit(const std::string& sql, SqlDialect dialect) {
+  static const LogExpression final_limit(
+      R"(\s(?<clause>limit\s+[1-9]\d*|fetch\s+(first|next)\s+([1-9]\d*\s+)?rows?\s+only)[\s;]*$)");
+  std::string text;  // with blanks in place of comments
+  for (const std::string_view token : sql_tokens(sql, dialect)) text += token;
+  const std::string lower = strings::lower_case(text);
+  const std::string clause =
+      final_limit.fields_in(lower).value_or(Value::map({})).string_or("clause", "");
+  return clause.empty() ? sql : text.substr(0, lower.rfind(clause));
 }
 
 bool hides_backlog(const std::string& sql, const Value::List& rows) {
   static const LogExpression merges_rows(R"(\b(distinct|group|having|fetch)\b)");
   const std::string text = strings::lower_case(sql);
+  // A limit that is not the query's last clause, as in a subquery. One of 1 picks a row instead.
+  const LogExpression inner_limit(
+      fmt::format(R"(\b(limit\s+(\d+\s*,\s*)?|fetch\s+\w+\s+){}\b)", rows.size()));
+  if (rows.size() > 1 && inner_limit.matches_line(text)) return true;
   const bool selects_from_nothing = find_keyword(text, "where") < find_keyword(text, "from");
   // An ID or a count would have digits.
   const auto is_flag = [](const Value& field) {

@@ -12,6 +12,7 @@
 #include <string>
 
 #include "checkers/history/value.hpp"
+#include "live/clients/sql_parameters.hpp"
 
 namespace faultrig::live {
 
@@ -28,9 +29,9 @@ class DrainProgress {
   std::set<Value> awaited_;
 };
 
-// Removes a final `LIMIT n`, behind which a backlog would keep its size. The query returns rows in
-// the same cases as before.
-std::string without_limit(const std::string& sql);
+// Removes a final `LIMIT n` or `FETCH FIRST n ROWS ONLY`, behind which a backlog would keep its
+// size. The query returns rows in the same cases as before.
+std::string without_limit(const std::string& sql, SqlDialect dialect = SqlDialect::postgres);
 
 // Whether the query would give these same rows for a backlog of any size, as SELECT DISTINCT status
 // and SELECT 1 WHERE EXISTS (...) do.

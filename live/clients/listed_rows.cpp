@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -94,21 +95,39 @@ auto failed_attempt_test(const Value::List& rows) {
   };
 }
 
+// Returns the rows, each with the fields of the nested objects that lead to its element, as `node`
+// does in GraphQL's `edges.*.node.id`. An inner field hides an outer one of the same name.
+Value::List with_nested_fields(Value::List rows, std::string_view field) {
+  if (!strings::contains(field, ".")) return rows;
+  for (Value& row : rows) {
+    std::map<std::string, Value> fields;
+    const Value* object = &row;
+    for (const std::string_view step : strings::split(field, '.')) {
+      if (object == nullptr || !object->is_map()) break;
+      for (const auto& [name, value] : object->as_map()) fields[name] = value;
+      object = object->find(step);
+    }
+    row = Value(Value::Map(fields.begin(), fields.end()));
+  }
+  return rows;
+}
+
 // Returns for each row whether it is a failed attempt beside another row of its element.
 std::vector<bool> find_failed_attempts(const Value::List& rows, std::string_view field,
                                        std::vector<MarkedRow>* uncertain) {
-  const auto is_failed_attempt = failed_attempt_test(rows);
+  const Value::List flat = with_nested_fields(rows, field);
+  const auto is_failed_attempt = failed_attempt_test(flat);
   std::set<std::optional<Value>> listed;
-  for (const Value& row : rows) {
-    if (!is_failed_attempt(row)) listed.insert(value_at_json_path(row, field));
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (!is_failed_attempt(flat[i])) listed.insert(value_at_json_path(rows[i], field));
   }
   const std::set<std::optional<Value>> unmarked = listed;
   std::vector<bool> is_extra(rows.size());
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (!is_failed_attempt(rows[i])) continue;
+    if (!is_failed_attempt(flat[i])) continue;
     const std::optional<Value> element = value_at_json_path(rows[i], field);
     is_extra[i] = !listed.insert(element).second;
-    if (is_extra[i] && uncertain != nullptr && element && !has_certainly_failed(rows[i]))
+    if (is_extra[i] && uncertain != nullptr && element && !has_certainly_failed(flat[i]))
       uncertain->push_back({unquoted_integer(*element), rows[i], unmarked.contains(element)});
   }
   return is_extra;
@@ -178,8 +197,9 @@ bool has_failed_row(const std::string& body, std::string_view path) {
   if (!names_failed_attempt(body)) return false;
   bool is_found = false;
   try {
-    with_edited_rows(parse_json(body), path, [&](const Value::List& rows, std::string_view) {
-      is_found = std::ranges::any_of(rows, failed_attempt_test(rows));
+    with_edited_rows(parse_json(body), path, [&](const Value::List& rows, std::string_view field) {
+      const Value::List flat = with_nested_fields(rows, field);
+      is_found = std::ranges::any_of(flat, failed_attempt_test(flat));
     });
   } catch (const JsonError&) {
     return false;

@@ -33,7 +33,7 @@ constexpr std::string_view system_schemas = "'pg_catalog', 'information_schema',
 // Returns the number of tokens of the call for the current time at `at`, or 0 if there is none.
 std::size_t clock_call_length(const std::vector<std::string_view>& tokens, std::size_t at) {
   constexpr std::string_view keywords[] = {"current_timestamp", "localtimestamp", "current_date",
-                                           "utc_timestamp"};
+                                           "utc_timestamp", "localtime"};
   constexpr std::string_view functions[] = {
       "now",     "clock_timestamp", "statement_timestamp", "transaction_timestamp",
       "sysdate", "curdate",         "unix_timestamp"};
@@ -62,25 +62,39 @@ bool reads_clock(const std::vector<std::string_view>& tokens) {
   return false;
 }
 
-// Whether a view or a function that the query uses reads the clock, itself or through another.
+// Whether the text has a way to get the time that `with_time_ahead` does not move.
+bool reads_fixed_clock(const std::vector<std::string_view>& tokens) {
+  constexpr std::string_view words[] = {"'now'",      "'today'",      "'yesterday'",
+                                        "'tomorrow'", "current_time", "curtime",
+                                        "utc_time",   "utc_date",     "timeofday"};
+  return std::ranges::any_of(tokens, [&](std::string_view token) {
+    return strings::is_among(strings::lower_case(token), words);
+  });
+}
+
+// Whether a view or a function that the query uses reads the clock, itself or through another. One
+// whose definition is not shown may do so, as for PostgreSQL's functions with an SQL-standard body.
 bool hides_clock(const std::string& sql, SqlDialect dialect, const Value::List& definitions) {
   std::multimap<std::string, std::string> unvisited;
   for (const Value& row : definitions) {
     const Value::List& fields = row.as_list();
-    if (fields.size() != 2 || !std::ranges::all_of(fields, &Value::is_string)) continue;
-    unvisited.emplace(strings::lower_case(fields[0].as_string()), fields[1].as_string());
+    if (fields.size() != 2 || !fields[0].is_string()) continue;
+    unvisited.emplace(strings::lower_case(fields[0].as_string()),
+                      fields[1].is_string() ? fields[1].as_string() : "");
   }
   for (std::vector<std::string> texts = {sql}; !texts.empty();) {
     const std::string text = std::move(texts.back());
     texts.pop_back();
     std::vector<std::string_view> tokens = sql_tokens(text, dialect);
+    if (reads_fixed_clock(tokens)) return true;
     std::erase(tokens, " ");
     for (std::size_t at = 0; at < tokens.size(); ++at) {
       std::string name = strings::lower_case(tokens[at]);
       if (at + 1 < tokens.size() && tokens[at + 1] == "(") name += '(';
       std::erase_if(name, [](char c) { return c == '"' || c == '`'; });
       while (auto definition = unvisited.extract(name)) {
-        if (reads_clock(sql_tokens(definition.mapped(), dialect))) return true;
+        if (definition.mapped().empty() || reads_clock(sql_tokens(definition.mapped(), dialect)))
+          return true;
         texts.push_back(std::move(definition.mapped()));
       }
     }
@@ -96,7 +110,7 @@ std::string make_forecast_query(const std::string& sql, SqlDialect dialect) {
   counts.reserve(shifts.size());
   for (const seconds shift : shifts) {
     counts.push_back(fmt::format("(SELECT count(*) FROM ({}) AS ahead)",
-                                 without_limit(with_time_ahead(sql, dialect, shift))));
+                                 without_limit(with_time_ahead(sql, dialect, shift), dialect)));
   }
   return fmt::format("SELECT {}", fmt::join(counts, ", "));
 }

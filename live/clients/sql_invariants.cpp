@@ -196,9 +196,9 @@ class SqlInvariantWatch final : public RunObserver {
       const ClientMaker make = raw_service_client(service, run, invariant.place);
       const SqlDialect dialect =
           protocol_of(service) == "mysql" ? SqlDialect::mysql : SqlDialect::postgres;
-      queries_.push_back({invariant, replica_names(service).front(),
-                          make({loop_, network, 0, invariant_timeout}),
-                          AgingRows(invariant.sql, dialect)});
+      queries_.push_back(
+          {invariant, replica_names(service).front(), make({loop_, network, 0, invariant_timeout}),
+           AgingRows(invariant.sql, dialect), without_limit(invariant.sql, dialect)});
     }
   }
 
@@ -293,6 +293,7 @@ class SqlInvariantWatch final : public RunObserver {
     NodeName node;
     std::unique_ptr<NodeClient> client;
     AgingRows aging;
+    std::string unlimited_sql;  // shows the whole backlog
     // One that depends on the time becomes eventual if it returns rows after a clock fault.
     bool is_eventual = invariant.is_eventual;
     std::string rows_under_skew = {};  // describes those
@@ -342,9 +343,7 @@ class SqlInvariantWatch final : public RunObserver {
       if (query.is_in_flight || query.is_decided() || is_early || driver_->now() < query.due) {
         continue;
       }
-      const bool watches_backlog =
-          query.is_eventual && (is_lease_control_ || (final_since_ && !has_deadline_));
-      send(query, watches_backlog ? without_limit(query.invariant.sql) : query.invariant.sql,
+      send(query, query.is_eventual ? query.unlimited_sql : query.invariant.sql,
            [this, &query, moment = moment_of(query)](const RpcResult& result) {
              query.due = driver_->now() + invariant_interval;
              take_result(query, result, moment);
@@ -459,7 +458,7 @@ class SqlInvariantWatch final : public RunObserver {
     if (rows->as_list().empty()) return;
     if (query.is_eventual && query.drain.has_advanced(rows->as_list())) {
       query.hides_progress = !has_deadline_ && (query.hides_progress || !query.last_progress) &&
-                             hides_backlog(query.invariant.sql, rows->as_list());
+                             hides_backlog(query.unlimited_sql, rows->as_list());
       query.last_progress = driver_->now();
     }
     const bool is_old =

@@ -17,9 +17,11 @@ namespace faultrig {
 namespace {
 
 // Other requests were in flight too, so a reply cannot be tied to this one. The first that was lost
-// on each link after the request was sent is the likeliest.
-void add_lost_replies(const RunRecord& record, const Operation& operation,
+// on each link after the request was sent is the likeliest. Returns whether one of them was
+// meant for the node, and not for the client.
+bool add_lost_replies(const RunRecord& record, const Operation& operation,
                       std::vector<Sentence>& steps) {
+  bool has_node_missed_one = false;
   const auto is_node = [&](const std::string& host) {
     return std::ranges::count(record.nodes, host, &NodeRecord::name) > 0;
   };
@@ -33,6 +35,7 @@ void add_lost_replies(const RunRecord& record, const Operation& operation,
              reply.at <= ended_at(operation);
     });
     if (first == fault.lost_replies.end()) continue;
+    has_node_missed_one = has_node_missed_one || is_node(first->to);
     steps.push_back({fmt::format("At {}, {} answered a request of {}, but the reply was lost "
                                  "(fault #{}).",
                                  seconds(first->at), first->from,
@@ -41,6 +44,7 @@ void add_lost_replies(const RunRecord& record, const Operation& operation,
     // One lost reply may overlap several operations.
     if (steps.size() > 1 && steps[steps.size() - 2].text == steps.back().text) steps.pop_back();
   }
+  return has_node_missed_one;
 }
 
 // An error such as "crash: status 503: ..." begins with our own classification.
@@ -66,7 +70,7 @@ struct RequestHistory {
   std::vector<Operation> attempts, reads;  // neither is empty
 };
 
-// Returns whether a reply was lost during an attempt.
+// Returns whether a reply to the node was lost during an attempt.
 bool add_attempts(const RunRecord& record, const RequestHistory& request,
                   std::vector<Sentence>& steps) {
   const std::string element = value_words(request.attempts.front().input);
@@ -80,13 +84,12 @@ bool add_attempts(const RunRecord& record, const RequestHistory& request,
                     element, is_first || is_copy ? "to" : "on", attempt.node);
     is_copy = is_copy || attempt.outcome == Outcome::ok;
     std::vector<Sentence> lost;
-    add_lost_replies(record, attempt, lost);
+    has_lost_reply = add_lost_replies(record, attempt, lost) || has_lost_reply;
     if (lost.empty()) {
       steps.push_back(
           {fmt::format("{}, and {}.", sent, outcome_of_attempt(attempt)), {attempt.invoked_at}});
       continue;
     }
-    has_lost_reply = true;
     steps.push_back({sent + ".", {attempt.invoked_at}});
     steps.insert(steps.end(), lost.begin(), lost.end());
     std::string outcome = outcome_of_attempt(attempt);

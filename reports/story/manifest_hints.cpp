@@ -442,7 +442,7 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   if (verdict.checker == checks::invariants && is_query_broken_without_faults(*report.record)) {
     if (has_leftover_rows(*report.record)) {
       return "No fault was needed. Either these rows are stuck, or the query selects finished ones "
-             "too. If the work takes longer, raise `workload.within_ms`.";
+             "too. If the work takes longer, allow that with `workload.within_ms`.";
     }
     return "No fault was needed. Either these rows are wrong, or the query selects correct ones "
            "too. If they only wait for background work, set `eventually = true`.";

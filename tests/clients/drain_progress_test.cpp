@@ -40,7 +40,12 @@ TEST(DrainProgress, only_the_named_columns_of_a_total_are_watched) {
 
 TEST(DrainProgress, only_a_final_limit_is_left_out) {
   EXPECT_EQ(without_limit("SELECT 1 FROM outbox LIMIT 1"), "SELECT 1 FROM outbox ");
-  EXPECT_EQ(without_limit("SELECT *\nFROM limits\nlimit 25;\n"), "SELECT *\nFROM limits\n");
+  EXPECT_EQ(without_limit("SELECT *\nFROM limits\nlimit 25;\n"), "SELECT * FROM limits ");
+  EXPECT_EQ(without_limit("SELECT n FROM t LIMIT 5 -- a sample\n"), "SELECT n FROM t ");
+  EXPECT_EQ(without_limit("SELECT n FROM t LIMIT 5 # a sample", SqlDialect::mysql),
+            "SELECT n FROM t ");
+  EXPECT_EQ(without_limit("SELECT n FROM t FETCH FIRST 5 ROWS ONLY"), "SELECT n FROM t ");
+  EXPECT_EQ(without_limit("SELECT n FROM t FETCH NEXT ROW ONLY;"), "SELECT n FROM t ");
   for (const char* sql :
        {"SELECT 1 FROM t LIMIT 0", "SELECT 1 FROM t LIMIT 1 OFFSET 5", "SELECT 1 FROM t LIMIT 5, 1",
         "SELECT 1 FROM t WHERE n = (SELECT n FROM u LIMIT 1)", "SELECT 1 FROM rate_limit 1"}) {
@@ -53,6 +58,9 @@ TEST(DrainProgress, merged_rows_without_an_id_hide_a_backlog) {
   EXPECT_TRUE(hides_backlog("SELECT 1 WHERE EXISTS (SELECT * FROM outbox)", {one}));
   EXPECT_TRUE(hides_backlog("SELECT DISTINCT status FROM outbox", {word}));
   EXPECT_TRUE(hides_backlog("SELECT 'pending' FROM outbox HAVING count(*) > 0", {word}));
+  EXPECT_TRUE(hides_backlog("SELECT * FROM (SELECT n FROM outbox LIMIT 2) AS t", {id, one}));
+  EXPECT_TRUE(hides_backlog("SELECT n FROM outbox LIMIT 0, 2", {id, one}));
+  EXPECT_FALSE(hides_backlog("SELECT * FROM (SELECT n FROM outbox LIMIT 20) AS t", {id, one}));
   EXPECT_FALSE(hides_backlog("SELECT DISTINCT n FROM outbox", {id}));
   EXPECT_FALSE(hides_backlog("SELECT 1 FROM outbox GROUP BY n", {one, one}));
   EXPECT_FALSE(hides_backlog("SELECT 1 FROM orders WHERE NOT EXISTS (SELECT FROM mails)", {one}));

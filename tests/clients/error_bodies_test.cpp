@@ -91,6 +91,9 @@ TEST(ErrorBodies, marks_about_something_else_do_not_count) {
   EXPECT_FALSE(reports_lack_of_funds(R"({"status": "posted", "next": "insufficient funds"})"));
   EXPECT_FALSE(reports_lack_of_funds(R"({"fee": {"reason": "waived: insufficient balance"}})"));
   EXPECT_TRUE(reports_lack_of_funds(R"({"message": "insufficient funds"})"));
+  EXPECT_EQ(without_failed_attempts(R"([{"node":{"n":1,"status":"failed"}},{"node":{"n":1}}])",
+                                    "*.node.n"),
+            R"([{"node":{"n":1}}])");
   for (const std::string mark :
        {R"("receipt":{"status":"rejected"})", R"("paid":true,"mail_status":"failed")"}) {
     const std::string rows = R"([{"n":1},{"n":1,)" + mark + "}]";

@@ -41,6 +41,17 @@ TEST(RowAge, only_calls_for_the_current_time_are_moved_ahead) {
   EXPECT_FALSE(with_definitions(timeless).is_waiting(0s));
 }
 
+TEST(RowAge, a_clock_that_cannot_be_moved_gets_the_default_wait) {
+  EXPECT_EQ(with_time_ahead("LOCALTIME", SqlDialect::mysql, 5s),
+            "(LOCALTIME + INTERVAL '5' SECOND)");
+  EXPECT_TRUE(with_definitions("SELECT 1 FROM t WHERE at < timestamptz 'now'").has_unknown_limit());
+  const std::string call = "SELECT 1 FROM t WHERE is_overdue(at)";
+  for (const Value& body : {Value(), Value(""), Value("SELECT at < timeofday()::timestamptz")}) {
+    EXPECT_TRUE(with_definitions(call, {Value::list({"is_overdue(", body})}).has_unknown_limit());
+  }
+  EXPECT_FALSE(with_definitions(call, {Value::list({"unused(", ""})}).has_unknown_limit());
+}
+
 TEST(RowAge, the_wait_ends_when_the_last_row_is_old_enough_or_gone) {
   AgingRows rows = with_definitions(overdue);
   take(rows, forecast(4, 7, 7), 0s);

@@ -37,7 +37,16 @@ expect_output 'row left for every update, so worker may never have worked'
 sed -i.plain '/^drains/s/SELECT n FROM jobs/SELECT n > 0, count(*) FROM jobs GROUP BY 1/' target.toml
 run 2 --settle 1s
 expect_output 'row left for every update'
+for query in 'count(*) FROM jobs HAVING count(*) > 0' 'n FROM jobs LIMIT 3 -- a sample'; do
+  sed "/^drains/s/n FROM jobs/$query/" target.toml.plain >target.toml
+  run 2 --settle 1s
+  expect_output 'row left for every update'
+done
 mv target.toml.plain target.toml
 sed -i '/^drains/s/FROM jobs/& WHERE n % 2 = 0/' target.toml
 run 1 --settle 1s
 expect_output 'still returned'
+# Unless its log shows that it cannot log in.
+sed -i 's/"sleep", "600"/"sh", "-c", "echo password authentication failed; sleep 600"/' target.toml
+run 2 --settle 1s
+expect_output 'worker cannot use its database'
