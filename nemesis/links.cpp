@@ -56,7 +56,11 @@ FaultOrder StruckLinks::plan_partition(const FaultOrder& order, FaultRecord& rec
     const ResolvedTargets side =
         resolve_targets(order.targets, scene.nodes, scene.leadership, aim_.random());
     record.kind = effective_partition_kind(order);
-    Partition partition = draw_partition(record.kind, scene, side.nodes, aim_.random());
+    // Some nodes, such as an application's database, get no requests from clients.
+    const bool cuts_all = record.kind == client_partition_kind && has_missed_clients_ &&
+                          order.targets.empty() && !traits_of(cluster_.backend()).is_simulated;
+    Partition partition =
+        draw_partition(record.kind, scene, cuts_all ? scene.nodes : side.nodes, aim_.random());
     for (const Link& link : partition.cut) rules[link] = cut_rule();
     record.targets = std::move(partition.targets);
     record.detail = std::move(partition.detail);
@@ -136,6 +140,7 @@ void StruckLinks::prove(FaultRecord& record, Time now) {
     const bool may_have_traffic = is_partial && fallback_kind_ != client_partition_kind;
     fallback_kind_ = may_have_traffic ? "partition-one" : client_partition_kind;
     if (total > 0 || record.kind == client_partition_kind) fallback_kind_ = {};
+    if (record.kind == client_partition_kind) has_missed_clients_ = total == 0;
   }
   if (total == 0) {
     record.evidence.push_back(

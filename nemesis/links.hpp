@@ -73,6 +73,7 @@ class StruckLinks final : public Subject {
   Aim& aim_;
   ServiceLinks service_links_;
   std::string_view fallback_kind_;       // set if the last partition between nodes dropped nothing
+  bool has_missed_clients_ = false;      // the last partition of clients dropped nothing
   std::map<int, Injection> injections_;  // by the record's id
   // The current rule of each faulty link. It is nullopt if setting it failed, so the state is
   // unknown.

@@ -158,8 +158,10 @@ Verdict BankChecker::check(const History& history, const CheckBudget&) const {
     return not_judged(std::move(verdict), "no read succeeded, so no total was seen");
   }
   if (survey.bad == 0 && survey.is_still && survey.has_late_read) {
-    return not_judged(std::move(verdict),
-                      "transfers were acknowledged, and every read shows the same balances");
+    return not_judged(
+        std::move(verdict),
+        "transfers were acknowledged, and every read shows the same balances; either the "
+        "bank ignores them, or the clients send or read a wrong field");
   }
   verdict.validity = survey.bad > 0 ? Validity::invalid : Validity::valid;
   if (survey.bad == 0) return verdict;

@@ -1,0 +1,4 @@
+"""A correct store."""
+import register_store
+
+register_store.serve()
