@@ -253,6 +253,12 @@ std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& man
     return is_of_application(workload) || strings::is_among(workload, without_order) ||
            (!suits_any_object && strings::is_among(workload, only_linearizable));
   };
+  // A compose file accepts every workload, so its list says nothing about what will be run.
+  if (!plan.has_own_manifest()) {
+    if (!cannot_test_it(plan.workload)) return "";
+    return fmt::format("`consistency` was not checked: workload {} does not test {}", plan.workload,
+                       *model);
+  }
   if (!std::ranges::all_of(manifest.workloads, cannot_test_it)) return "";
   return fmt::format("`consistency` was not checked: no workload of this manifest tests {}",
                      *model);

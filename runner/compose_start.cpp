@@ -44,6 +44,11 @@ void adopt_clients(const live::ClientChoice& choice, const live::Services& servi
   Options& client = target.manifest.client;
   client.set("protocol", choice.protocol);
   for (const auto& [name, value] : choice.options) client.set(name, value);
+  // At the usual default levels, the clients' own transfers would overwrite each other.
+  const bool is_sql = choice.protocol == "postgres" || choice.protocol == "mysql";
+  if (is_sql && parts.plan.workload == "bank" && choice.ports.size() == 1 &&
+      !client.has("isolation"))
+    client.set("isolation", "serializable");
   Value::Map ports;
   Value::List names;
   for (const auto& [node, port] : choice.ports) {

@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 
 #include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
+#include "harness/plan/log_expression.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/compose/compose_file.hpp"
 #include "live/compose/known_systems.hpp"
@@ -123,6 +125,47 @@ int settle_other_clients(Services& services, const live::ClientPreference& wish)
       "add `port` to x-faultrig, or `expose` to the service");
 }
 
+// Whether a variable or an argument has the name as a host, as in DB_HOST=db or postgres://me@db/x.
+bool names_host(const ServicePlan& service, const std::string& host) {
+  std::vector<std::string> texts = service.command.value_or(std::vector<std::string>());
+  for (const auto& [name, value] : service.environment) {
+    if (value == host && strings::contains_any(name, {"HOST", "ADDR", "SERVER"})) return true;
+    texts.push_back(value);
+  }
+  const LogExpression url(
+      fmt::format(R"((//|@|host=|tcp\(){}([:/) ]|$))", strings::replace_all(host, ".", "\\.")));
+  return std::ranges::any_of(texts,
+                             [&](const std::string& text) { return url.matches_line(text); });
+}
+
+// A service that waits for a migration probably uses the database that it has migrated.
+void add_needs(const Services& services, const ServicePlan& plan, std::set<std::string>& seen,
+               std::vector<std::string>& needs) {
+  for (const live::ServiceDependency& need : plan.needs) {
+    const ServicePlan* const needed = services.find(need.service);
+    if (needed == nullptr || !seen.insert(need.service).second) continue;
+    if (needed->is_job) {
+      add_needs(services, *needed, seen, needs);
+    } else {
+      needs.push_back(need.service);
+    }
+  }
+}
+
+// `depends_on` only orders the start, so it need not list all that a service calls.
+std::vector<std::string> callees_of(const Services& services, const ServicePlan& plan) {
+  std::vector<std::string> callees;
+  std::set<std::string> seen;
+  add_needs(services, plan, seen, callees);
+  for (const ServicePlan& other : services.plans) {
+    if (other.is_database && !other.is_job && !plan.is_database && !seen.contains(other.name) &&
+        other.needs.empty() && names_host(plan, other.name)) {
+      callees.push_back(other.name);
+    }
+  }
+  return callees;
+}
+
 // What does not depend on clients.
 TargetManifest manifest_of_services(const Services& services) {
   TargetManifest manifest;
@@ -142,10 +185,8 @@ TargetManifest manifest_of_services(const Services& services) {
     service.replicas = plan.replicas;
     service.place = plan.place;
     service.always_restarts = plan.always_restarts;
-    for (const live::ServiceDependency& need : plan.needs) {
-      const ServicePlan* const needed = services.find(need.service);
-      if (needed != nullptr && !needed->is_job) service.depends_on.push_back(need.service);
-    }
+    service.is_spared = plan.is_spared;
+    service.depends_on = callees_of(services, plan);
   }
   return manifest;
 }

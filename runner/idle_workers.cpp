@@ -103,13 +103,16 @@ bool may_only_lack_work(const JudgedRun& run) {
   });
 }
 
-// Returns what a worker still logs at the end if its database rejects its settings, which no fault
-// changes. Otherwise returns an empty string.
+// Returns what a worker still logs at the end if it has a wrong login, database or host name, which
+// no fault changes. Otherwise returns an empty string.
 std::string rejected_settings(const RunRecord& record, const TargetManifest& manifest) {
   constexpr int last_messages = 3;
   static const LogExpression rejection(
       R"((database|role) \\?"[^"]+" does not exist|password authentication failed|)"
-      R"(Unknown database '|Access denied for user|\b(NOAUTH|WRONGPASS) )");
+      R"(Unknown database '|Access denied for user|\b(NOAUTH|WRONGPASS) |)"
+      // A name with a dot is outside the run, as that of a monitoring service.
+      R"((translate host name "|server host '|ENOTFOUND |EAI_AGAIN |tcp: lookup |)"
+      R"(UnknownHostException: |Error -[23] connecting to )[\w-]+(["': ]|$))");
   for (const NodeRecord& node : record.nodes) {
     if (!is_worker(node.name, manifest)) continue;
     int lines_left = last_messages;
@@ -118,7 +121,8 @@ std::string rejected_settings(const RunRecord& record, const TargetManifest& man
       if (lines_left-- == 0) break;
       if (!rejection.matches_line(line)) continue;
       return fmt::format(
-          "service {} cannot use its database, so check its `environment`. It logged: {}",
+          "the worker {} cannot use a service that it needs, so check its `environment`. It "
+          "logged: {}",
           node.name, printable(line));
     }
   }

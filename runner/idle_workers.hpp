@@ -7,8 +7,9 @@
 namespace faultrig {
 
 // Makes an invalid run unknown if the system has a background worker and no response showed any
-// update, or an eventual invariant has a row left for each. So does missing work while a database
-// rejects the worker's settings. A run with a crash or a failed recovery stays invalid.
+// update, or an eventual invariant has a row left for each. So does missing work while a worker
+// logs that its login, database or host name is wrong. A run with a crash or a failed recovery
+// stays invalid.
 void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest);
 
 }  // namespace faultrig

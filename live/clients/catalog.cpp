@@ -329,6 +329,10 @@ std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan,
   const std::string protocol = options.text("protocol", ""), name = options.text("isolation", "");
   const auto* const level = std::ranges::find_if(
       levels, [&](const Level& each) { return protocol == each.protocol && name == each.name; });
+  if (name.empty() && plan.workload == "bank" && (protocol == "postgres" || protocol == "mysql")) {
+    return "transfers ran at the server's default isolation level, which usually allows lost "
+           "updates; --set client.isolation=serializable forbids them";
+  }
   if (level == std::end(levels)) return "";
   const bool holds_to_level =
       plan.workload == "append" || plan.workload == "txn" || plan.workload == "predicate";

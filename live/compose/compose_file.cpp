@@ -441,6 +441,18 @@ Services services_of(const YamlTree& root, const std::string& project,
   return services;
 }
 
+// Adds the services of included files to `source`, whatever their profiles.
+void add_included_services(ComposeProgram program, const std::vector<std::string>& files,
+                           YamlTree& source) {
+  program.command.insert(program.command.end(), {"--profile", "*"});
+  const ComposeConfig config = compose_config(program, files);
+  if (!config.error.empty()) return;
+  for (YamlTree& all : read_yaml(config.text, "the output of `docker compose config`")) {
+    take_places(all, source);
+    source = std::move(all);
+  }
+}
+
 Services read_after_rejection(const std::string& why, std::string_view text,
                               const std::string& file, const VariableLookup& value_of) {
   try {
@@ -482,7 +494,7 @@ ComposeConfig compose_config(const ComposeProgram& program, const std::vector<st
   std::istringstream lines(result.output);
   std::string text;
   for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("time=\"") || line.starts_with("WARN[")) {
+    if (line.starts_with("time=\"") || line.starts_with("WARN[") || line.starts_with("WARNING: ")) {
       note_unset_variable(line, config.unset);
     } else {
       text += line + "\n";
@@ -543,6 +555,7 @@ Services read_with_compose(const ComposeProgram& program, std::string_view text,
   const YamlTree* const name = root.find("name");
   if (name != nullptr && name->text != normalized_project(project)) project = name->text;
   Services services = services_of(root, project, unset, reading);
+  if (source.find("include") != nullptr) add_included_services(program, files, source);
   note_inactive_services(source, services);
   services.reader = fmt::format("Docker Compose (version {})", program.version);
   services.compose = compose_command(program, files);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "checkers/history/whole.hpp"
+#include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "live/compose/compose_syntax.hpp"
 #include "live/compose/services.hpp"
@@ -256,6 +257,7 @@ class ServiceReader {
   }
 
  private:
+  static constexpr std::size_t min_typo_length = 5;
   using Reader = void (ServiceReader::*)(const YamlTree&);
 
   static const std::map<std::string, Reader, std::less<>>& readers() {
@@ -310,6 +312,7 @@ class ServiceReader {
         {"ipc", "nodes cannot share memory"},
         {"external_links", "nodes can reach only the services of this file"},
         {"provider", "every node must be a container"}};
+    if (key == "x-faultrig") return read_own_settings(value);
     if (key.starts_with("x-") || indifferent.contains(key)) return;
     if (key == "ipc" && (value.text == "private" || value.text == "shareable")) return;
     if (key == "extends") throw NeedsCompose("`extends`", reading_.location_of(value).file, value);
@@ -320,7 +323,24 @@ class ServiceReader {
       throw reading_.error(
           value, fmt::format("`{}` of service {} is not supported", key, plan_.name), why->second);
     }
+    // Compose has many more keys, but none that is so like one of these.
+    for (const auto& [known, reader] : readers()) {
+      if (key.size() < min_typo_length || edit_distance(key, known) > 2) continue;
+      throw reading_.error(value, fmt::format("unknown key `{}` in service {}", key, plan_.name),
+                           fmt::format("did you mean `{}`?", known));
+    }
     reading_.note(value, fmt::format("`{}` of service {} is ignored", key, plan_.name));
+  }
+
+  void read_own_settings(const YamlTree& value) {
+    for (const auto& [key, given] : reading_.map(value, "x-faultrig")) {
+      if (key != "faults") {
+        throw reading_.error(
+            given, fmt::format("`x-faultrig.{}` is inside service {}", key, plan_.name),
+            "move it to the top level of the file; a service can have only `faults: false`");
+      }
+      plan_.is_spared = !reading_.flag(given, key);
+    }
   }
 
   void read_image(const YamlTree& value) { plan_.image = reading_.text(value, "image"); }

@@ -106,6 +106,7 @@ struct ServicePlan {
   bool restarts = false;         // it is restarted if it exits before the cluster is ready
   bool always_restarts = false;  // even after status 0, so that such an exit does not make it a job
   bool keeps_input_open = false;  // as a shell needs in order to keep running
+  bool is_spared = false;         // no fault targets it
   bool is_job = false;
   bool is_database = false;  // guessed from the name of its image
 };

@@ -9,6 +9,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
 #include "checkers/strings.hpp"
+#include "harness/plan/compose_name.hpp"
 #include "harness/run/service.hpp"
 #include "reports/story/chapters.hpp"
 #include "reports/words.hpp"
@@ -254,8 +255,10 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
                                            fault_clause(*kill), kill->id)});
       chapter.likely_cause = fmt::format(
           "The request had taken effect, and was gone after {} restarted. Check that it is stored "
-          "durably. If that service is only a fake, spare it with `faults = false`.",
-          listed(kill->targets));
+          "durably. If that service is only a fake, spare it with `{}`.",
+          listed(kill->targets),
+          names_compose_file(record.plan.target) ? "x-faultrig: {faults: false}"
+                                                 : "faults = false");
       const auto whole =
           std::ranges::find(report.operations, last.invoked_at, &Operation::invoked_at);
       if (whole != report.operations.end() && whole->output == Value::list({})) {

@@ -278,6 +278,8 @@ TEST_F(MysqlSessions, decide_what_is_said_of_repeatable_read) {
   EXPECT_TRUE(isolation_note({}, plan, *run_).ends_with("innodb_snapshot_isolation is off"));
   write_with("innodb_snapshot_isolation", "ON");
   EXPECT_TRUE(isolation_note({}, plan, *run_).ends_with("still allows write skew"));
+  plan.client_options.set("isolation", "");
+  EXPECT_TRUE(isolation_note({}, plan, *run_).ends_with("isolation=serializable forbids them"));
 }
 
 TEST(IsolationNote, does_not_excuse_what_the_level_forbids) {

@@ -198,7 +198,8 @@ TEST_F(WithCompose, both_readers_find_the_same_meaning) {
 TEST_F(WithCompose, include_and_extends_are_resolved) {
   EXPECT_EQ(meaning_of(read(cases_folder / "extended/compose.yaml")),
             "extended nodes: web db\nweb image: db\nweb command: serve|$5\nweb user: web\n"
-            "db image: db\ndb command: serve|$5");
+            "db image: db\ndb command: serve|$5\nnote 3: service worker has a profile and is not "
+            "started; COMPOSE_PROFILES enables profiles");
 }
 
 TEST_F(WithCompose, a_refusal_keeps_its_line_and_does_not_advise_installing_compose) {

@@ -1,1 +1,1 @@
-services: {db: {image: db, command: [serve, "$$5"]}}
+services: {db: {image: db, command: [serve, "$$5"]}, worker: {image: db, profiles: [jobs]}}

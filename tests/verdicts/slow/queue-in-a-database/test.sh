@@ -49,4 +49,8 @@ expect_output 'still returned'
 # Unless its log shows that it cannot log in.
 sed -i 's/"sleep", "600"/"sh", "-c", "echo password authentication failed; sleep 600"/' target.toml
 run 2 --settle 1s
-expect_output 'worker cannot use its database'
+expect_output 'worker cannot use a service that it needs'
+sed -i 's/password authentication failed/getaddrinfo ENOTFOUND dbb/' target.toml
+run 2 --settle 1s
+sed -i 's/ENOTFOUND dbb/ENOTFOUND metrics.example.com/' target.toml
+run 1 --settle 1s
