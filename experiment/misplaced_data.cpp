@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <filesystem>
-#include <fstream>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -16,6 +16,7 @@
 #include "harness/backend_traits.hpp"
 #include "harness/plan/compose_name.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "harness/store.hpp"
 #include "harness/stored_files.hpp"
 
 namespace faultrig {
@@ -33,11 +34,8 @@ bool is_database_file(std::string_view path) {
 // Whether most of the first lines have a log level, as a store's own records would not.
 bool reads_like_output(const fs::path& path) {
   constexpr std::size_t sample_size = 4096;
-  std::string sample(sample_size, '\0');
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return false;
-  file.read(sample.data(), sample_size);
-  sample.resize(static_cast<std::size_t>(file.gcount()));
+  std::uint64_t offset = 0;
+  const std::string sample = read_from(path, offset).substr(0, sample_size);
   const std::vector<std::string_view> lines = strings::words(sample, "\n");
   const auto has_level = [](std::string_view line) {
     return strings::contains_any(line, {"INFO", "WARN", "ERROR", "DEBUG", "NOTICE",
