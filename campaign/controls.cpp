@@ -11,6 +11,7 @@
 
 #include "campaign/branches.hpp"
 #include "campaign/campaign.hpp"
+#include "campaign/control_result.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/capped_list.hpp"
@@ -312,7 +313,10 @@ class ControlRuns::Examination {
 
   // An error must not lose the finding, so it only makes the control incomplete.
   Trial make(ControlKind control) {
-    if (controls_.cancellation_.is_requested()) return {.request = {}, .was_cancelled = true};
+    if (controls_.cancellation_.is_requested()) {
+      error_ = "they were interrupted";
+      return {.request = {}, .was_cancelled = true};
+    }
     const std::string purpose =
         fmt::format("{} {}{}", control == ControlKind::without_instruments ? "without" : "with",
                     instruments_, control == ControlKind::without_faults ? " and no faults" : "");
@@ -325,7 +329,7 @@ class ControlRuns::Examination {
           run_control(controls_.runner_, trial_, std::move(plan), purpose, controls_.cancellation_);
       if (control_run.was_cancelled) ignore_goals(control_run.result);
       if (!trial_.request.is_stored) control_run.result.ignore(limits_verdict);
-      if (!ran_to_completion(control_run)) error_ = control_run.result.reason();
+      if (!ran_to_completion(control_run)) error_ = why_unfinished(control_run);
       return control_run;
     } catch (const std::exception& error) {
       error_ = error.what();
