@@ -106,8 +106,15 @@ std::string start_and_choose(const ServiceStartParts& parts, live::ServiceCluste
                              StartedTarget& target) {
   const live::Services& services = *cluster.services();
   const live::ClientPreference wish = client_preference(services, parts.plan);
-  const live::ServiceSurveyContext survey{parts.cluster, cluster, parts.folder, parts.plan.ready,
-                                          [&] { return parts.cancellation.is_requested(); }};
+  const auto print_wait = [&](const std::string& line) {
+    if (!parts.is_quiet) fmt::print(stderr, "{}\n", visible_line(line));
+  };
+  const live::ServiceSurveyContext survey{parts.cluster,
+                                          cluster,
+                                          parts.folder,
+                                          parts.plan.ready,
+                                          [&] { return parts.cancellation.is_requested(); },
+                                          print_wait};
   live::ClientChoice choice;
   if (wish.protocols.empty()) {
     choice.ports = named_ports(services, wish, target.manifest.port);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <thread>
 
 #include "harness/run/readiness.hpp"
@@ -19,6 +20,7 @@ constexpr auto between_looks = std::chrono::milliseconds(100);
 constexpr auto between_port_probes = std::chrono::milliseconds(500);
 // For what the run can do without, such as a replica that is still copying its data.
 constexpr auto optional_timeout = std::chrono::seconds(20);
+constexpr auto slow_start = std::chrono::seconds(10);
 constexpr std::uint16_t sentinel_port = 26'379;
 // Galera's state transfer takes the first connection for its donor. The others are the peer and
 // administration ports of Galera, MySQL, etcd and NATS.
@@ -149,12 +151,21 @@ class Survey {
     });
     throw_if_node_exited(parts_.cluster, &parts_.folder);
     for (WatchedNode& node : nodes_) node.look(parts_.services);
-    if (missing.empty() || !is_over()) return missing.empty();
+    if (missing.empty()) return true;
     // A service that waits for another one is not the cause.
     const auto cause = std::ranges::find_if(
         missing, [](const Connectivity::Broken& one) { return !one.why.starts_with("it waits"); });
     const Connectivity::Broken& first = cause == missing.end() ? missing.front() : *cause;
-    give_up(first.to, first.why);
+    if (is_over()) give_up(first.to, first.why);
+    note_wait(first.to, first.why);
+    return false;
+  }
+
+  // Reports what a slow start is waiting for, once for each node.
+  void note_wait(const NodeName& node, const std::string& why) {
+    if (SurveyClock::now() < deadline_ - parts_.timeout + slow_start) return;
+    if (why.empty() || !reported_.insert(node).second) return;
+    parts_.on_slow_start(fmt::format("waiting for {}: {}", node, why));
   }
 
   [[noreturn]] void give_up(const NodeName& node, const std::string& why) const {
@@ -176,6 +187,7 @@ class Survey {
   const ServiceSurveyContext& parts_;
   SurveyClock::time_point deadline_ = SurveyClock::now() + parts_.timeout;
   std::vector<WatchedNode> nodes_;
+  std::set<NodeName> reported_;
 };
 
 }  // namespace
@@ -200,6 +212,7 @@ std::optional<ClientChoice> survey_services(const ServiceSurveyContext& parts,
     if (auto* const choice = std::get_if<ClientChoice>(&result)) return std::move(*choice);
     const AwaitedService& awaited = std::get<AwaitedService>(result);
     if (is_over) survey.give_up(awaited.node, "it " + awaited.why);
+    survey.note_wait(awaited.node, "it " + awaited.why);
     if (awaited.is_required) required_until = SurveyClock::now();
     std::this_thread::sleep_for(between_port_probes);
   }
@@ -214,6 +227,10 @@ bool await_services(const ServiceSurveyContext& parts) {
     const bool is_over = survey.is_over();
     if (is_over && !measured.whole())
       throw_node_unreachable(parts.cluster, measured, parts.timeout, &parts.folder);
+    if (!measured.broken.empty()) {
+      const NodeName& node = measured.broken.front().to;
+      survey.note_wait(node, parts.cluster.diagnostics().why_unreachable(node));
+    }
     const auto may_be_job = [](const ObservedNode& node) {
       const bool is_between_batches = node.service->always_restarts && node.view.processes.empty();
       return node.view.ports.empty() && node.unchanged_for < quiet_period && !is_between_batches &&

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <string>
 
 #include "harness/store.hpp"
 #include "live/client_network.hpp"
@@ -21,6 +22,8 @@ struct ServiceSurveyContext {
   const RunFolder& folder;
   std::chrono::milliseconds timeout;
   std::function<bool()> is_cancelled;
+  // Gets the reason if a start takes long. Only the timeout can tell that from a wrong port.
+  std::function<void(const std::string&)> on_slow_start;
 };
 
 // Starts and probes the services, and returns the clients chosen for them, or nothing if it was

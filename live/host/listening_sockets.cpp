@@ -85,8 +85,7 @@ std::string words_for_listeners(const std::vector<ListeningSocket>& sockets,
     elsewhere = socket.ip;
   }
   if (!elsewhere.empty()) {
-    return fmt::format("it listens on {} only; configure it to listen on {{address}} or on 0.0.0.0",
-                       elsewhere);
+    return fmt::format("it listens on {} only; configure it to listen on 0.0.0.0", elsewhere);
   }
   return fmt::format(
       "it listens on port {}, not on {}; correct its `port`, or allow more time with --ready",

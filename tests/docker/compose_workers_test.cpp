@@ -97,6 +97,12 @@ TEST_F(ComposeWorkers, one_that_always_restarts_is_no_job) {
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 
+TEST_F(ComposeWorkers, a_wrong_port_is_named_before_the_timeout) {
+  const Result result = run_shop(steady_worker, {"--set", "client.port=81", "--ready", "13s"});
+  EXPECT_EQ(result.exit_code, 3) << result.output;
+  EXPECT_TRUE(says(result.output, "waiting for api: it listens on port 80, not on 81"));
+}
+
 TEST_F(ComposeWorkers, one_without_depends_on_may_die_in_an_outage) {
   const Result result = run_shop(R"(  queue: {image: "shop:1", command: httpd -f -h /www}
   worker:

@@ -30,7 +30,7 @@ TEST(ListeningSockets, tell_why_nobody_gets_through) {
   const NodeAddress wanted{"10.77.1.1", 7000};
   EXPECT_EQ(words_for_listeners({{"0.0.0.0", 7000}}, wanted), "");
   EXPECT_EQ(words_for_listeners({{"127.0.0.1", 7000}}, wanted),
-            "it listens on 127.0.0.1 only; configure it to listen on {address} or on 0.0.0.0");
+            "it listens on 127.0.0.1 only; configure it to listen on 0.0.0.0");
   EXPECT_EQ(words_for_listeners({{"0.0.0.0", 80}, {"0.0.0.0", 22}}, wanted),
             "it listens on port 22, 80, not on 7000; correct its `port`, or allow more time with "
             "--ready");
