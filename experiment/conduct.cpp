@@ -85,12 +85,18 @@ std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const Targe
   Options client = manifest.client;
   client.take(plan.client_options);
   const bool has_templates = client.has("read") || client.has("dequeue");
-  // The clients of databases create the accounts themselves.
   const bool is_json = client.text("protocol", "json") == "json";
-  if (!has_templates && !is_json && plan.workload == "bank") return std::nullopt;
-  return ClientFacts{has_templates, max_setup_wait(plan),
+  const bool creates_accounts = !has_templates && !is_json && plan.workload == "bank";
+  if (creates_accounts &&
+      (has_user_script(plan) || !plan.workload_options.boolean("check_transfers", false))) {
+    return std::nullopt;
+  }
+  return ClientFacts{has_templates,
+                     max_setup_wait(plan),
                      has_other_path(client.text("read", ""), client.text("write", "")),
-                     has_user_script(plan), start.time_since_epoch() / std::chrono::seconds(1)};
+                     has_user_script(plan),
+                     start.time_since_epoch() / std::chrono::seconds(1),
+                     creates_accounts};
 }
 
 // Returns whether the load resumes between healing and the final reads. It does not in a replicated

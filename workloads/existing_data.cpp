@@ -534,7 +534,7 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
   data->offset = offset_of_run(facts.start_second);
   // With two numbers skipped, the IDs of a queue's rows cannot pass for its values.
   if (kind == DataKind::items && facts.has_templates) data->first_unused_element = 1;
-  workload.codec = codec_for(workload, data);
+  if (!facts.creates_accounts) workload.codec = codec_for(workload, data);
   workload.main = clients(std::make_unique<AfterFirstReads>(
       std::move(workload.main), data, facts, facts.has_templates && name == "register"));
   return data;

@@ -36,6 +36,9 @@ struct ClientFacts {
   bool has_fault_script = false;  // its faults do not wait for the first reads
   // When the run started. Unlike the seed, this differs from earlier runs.
   std::int64_t start_second = 0;
+  // The clients of databases create a bank's accounts, so wrong balances are no mistake in the
+  // setup. Their first read only gives the check of transfers its starting point.
+  bool creates_accounts = false;
 };
 
 // Adapts an unscripted workload to tolerate old data, and returns the record of what it finds.
