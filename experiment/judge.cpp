@@ -64,16 +64,26 @@ CheckBudget budget_for_linearizability(const History& history,
 
 }  // namespace
 
+std::optional<History> with_declined_rows_allowed(const History& history, const RunRecord& record) {
+  if (record.declined_elements.empty()) return std::nullopt;
+  History allowed = history;
+  allowed.treat_failures_as_unknown(
+      "add", {record.declined_elements.begin(), record.declined_elements.end()});
+  return allowed;
+}
+
 Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>> checkers,
                 const CheckBudget& budget, const RunRecord* record) {
   Judgement judgement;
   ScriptedJudge* const scripted = scripted_judge_of(checkers);
   if (scripted != nullptr && record != nullptr) scripted->learn(*record);
+  const std::optional<History> allowed =
+      record != nullptr ? with_declined_rows_allowed(history, *record) : std::nullopt;
   for (const auto& checker : checkers) {
     const CheckBudget own = checker->name() == "linearizable"
                                 ? budget_for_linearizability(history, checkers, budget, record)
                                 : budget;
-    judgement.verdicts.push_back(guarded_check(*checker, history, own));
+    judgement.verdicts.push_back(guarded_check(*checker, allowed ? *allowed : history, own));
   }
   if (scripted != nullptr && !scripted->limits().empty()) {
     judgement.verdicts.push_back(judge_limits(scripted->figures(), scripted->limits(), true));

@@ -202,7 +202,8 @@ Judgement judge_stored(const RunRecord& record, const History& history,
                        std::span<const std::unique_ptr<Checker>> checkers,
                        const CheckBudget& budget) {
   if (ScriptedJudge* const scripted = scripted_judge_of(checkers)) scripted->learn(record);
-  Judgement judgement = judge(history, checkers, budget, nullptr);
+  const std::optional<History> allowed = with_declined_rows_allowed(history, record);
+  Judgement judgement = judge(allowed ? *allowed : history, checkers, budget, nullptr);
   downgrade_losses_before_final_reads(record, history, judgement);
   add_stored_verdicts(record.folder, judgement.verdicts);
   judgement.validity = Validity::valid;

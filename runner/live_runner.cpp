@@ -58,6 +58,7 @@
 #include "runner/transcript_writer.hpp"
 #include "runner/unlinked_nodes.hpp"
 #include "runner/unread_count.hpp"
+#include "workloads/application_replies.hpp"
 
 namespace faultrig {
 namespace {
@@ -96,7 +97,16 @@ class ClientSetupWatch final : public RunObserver {
   void on_progress(const RunProgress& progress) override { phase_ = progress.phase; }
   void note_in(RunRecord& record) override {
     clients_.is_setup_suspect = nullptr;
-    if (clients_.lists_failed_work) {
+    for (const Value& failed : clients_.failed_elements) {
+      const Value element = as_number_if_possible(failed);
+      if (element.is_integer()) record.declined_elements.insert(element.as_integer());
+    }
+    if (clients_.is_keyed_by_element.value_or(false) && record.plan.workload == "exactly_once") {
+      record.warnings.emplace_back(
+          "`client.read` returns an object with one key for each request, which cannot show a "
+          "request that took effect twice; it should return one row for each effect");
+    }
+    if (!clients_.failed_elements.empty()) {
       record.warnings.emplace_back(
           "requests whose only row has a mark such as \"failed\" or \"paid\": false counted as "
           "done; if they must "

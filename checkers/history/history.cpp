@@ -32,6 +32,15 @@ void History::rename_operations(const std::map<std::string, std::string>& names)
   }
 }
 
+void History::treat_failures_as_unknown(const std::string& f, const std::set<Value>& inputs) {
+  for (Operation& operation : operations_) {
+    if (operation.f != f || operation.outcome != Outcome::fail || !inputs.contains(operation.input))
+      continue;
+    operation.outcome = Outcome::info;
+    operation.completed_at = Operation::never;
+  }
+}
+
 HistoryBuilder::HistoryBuilder(std::string source, std::shared_ptr<const Origin> origin)
     : source_(std::move(source)), origin_(std::move(origin)) {}
 

@@ -10,6 +10,7 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <stdexcept>
 #include <string>
@@ -50,6 +51,8 @@ class History {
   // Changes each operation's `f` according to `names`, which maps old names to new ones. Other
   // operations are unchanged.
   void rename_operations(const std::map<std::string, std::string>& names);
+  // Gives the failed operations `f` with one of these inputs an unknown outcome.
+  void treat_failures_as_unknown(const std::string& f, const std::set<Value>& inputs);
 
  private:
   friend class HistoryBuilder;

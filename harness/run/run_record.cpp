@@ -242,6 +242,7 @@ static void list_fields(StoredFields& fields, RunRecord& record) {
   if (fields.is_reading() || record.has_empty_data) fields("has_empty_data", record.has_empty_data);
   fields.unless_empty("discarded_file", record.discarded_file);
   fields.unless_empty("shared_file", record.shared_file);
+  fields.unless_empty("declined_elements", record.declined_elements);
   fields("interrupted", record.interrupted.why);
   fields("saw_enough", record.saw_enough);
   RunError error = record.environment_error.value_or(RunError());  // none is stored as ""

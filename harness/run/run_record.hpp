@@ -204,6 +204,8 @@ struct RunRecord {
   std::string discarded_file;   // data that a kill removed from a node's /tmp; may be empty
   // A database file that concurrent runs have shared (experiment/shared_data.hpp); usually empty.
   std::string shared_file;
+  // The elements whose only row in the last list says that it failed, as a declined payment's does.
+  std::set<std::int64_t> declined_elements;
   std::optional<Time> recovered;  // first successful operation after healing
   std::optional<Time> ended;
 

@@ -70,9 +70,10 @@ struct ClientRun {
   bool has_response = false;         // some server has sent some client a byte of its protocol
   std::string likely_cause;          // a hint to print if no server ever responds; may be empty
   int closes_after_handshake = 0;    // before that, by servers that had asked for a certificate
-  bool lists_failed_work = false;    // in the latest list, some element has only a row that failed
   bool has_read_empty_list = false;  // some server has sent `[]`
-  std::vector<MarkedRow> marked_rows;  // those that were left out of the latest list
+  Value::List failed_elements;       // those of the latest list whose only row has failed
+  std::optional<bool> is_keyed_by_element;  // see listed_rows.hpp; known once a list has some rows
+  std::vector<MarkedRow> marked_rows;       // those that were left out of the latest list
   std::string reused_etag;  // describes the first one that reads showed with two values of a key
 
   // Returns whether a rejected handshake or login would now count as a configuration error, as it

@@ -32,6 +32,7 @@ namespace asio = boost::asio;
 
 constexpr int accepted_for_later = 202;
 constexpr int payment_required = 402;
+constexpr std::size_t min_rows_to_compare = 10;
 constexpr int partial_content = 206;  // RFC 9110, 15.3.7; we never ask for a part
 constexpr int unauthorized = 401;
 
@@ -201,7 +202,7 @@ class HttpConversation final : public ProtocolSession {
     HttpRequest request = first;
     std::vector<Value::List> pages;
     std::vector<std::string> bodies;
-    Value::List ids;
+    Value::List ids, failed;
     std::set<std::string> visited;
     std::vector<MarkedRow> marked_rows;
     const std::uint64_t version = templates_->pages->version();
@@ -221,9 +222,10 @@ class HttpConversation final : public ProtocolSession {
       const Value body = answer_of("read", answer);
       const Value* const page = body.find("value");
       if (page == nullptr || !page->is_list()) co_return body;
-      bool& lists_failed_work = settings_.run->lists_failed_work;
-      lists_failed_work = (lists_failed_work && !pages.empty()) ||
-                          has_failed_row(answer.body, templates_->answers.at("read"));
+      const std::string& path = templates_->answers.at("read");
+      std::ranges::move(failed_elements(answer.body, path), std::back_inserter(failed));
+      if (!settings_.run->is_keyed_by_element && page->as_list().size() >= min_rows_to_compare)
+        settings_.run->is_keyed_by_element = is_keyed_by_element(answer.body, path);
       visited.insert(request.target);
       request.target = next_page_of(answer, request.target);
       const bool has_next = !request.target.empty() && !visited.contains(request.target);
@@ -232,11 +234,12 @@ class HttpConversation final : public ProtocolSession {
         templates_->pages->note_end_of_empty_pages();
       const bool is_last = !has_next || (is_empty && !templates_->pages->follows_empty_page());
       if (is_last && pages.empty()) {
+        settings_.run->failed_elements = std::move(failed);
         settings_.run->marked_rows = std::move(marked_rows);
         co_return body;
       }
       pages.push_back(page->as_list());
-      const Value::List page_ids = row_ids_in(answer.body, templates_->answers.at("read"));
+      const Value::List page_ids = row_ids_in(answer.body, path);
       ids.insert(ids.end(), page_ids.begin(), page_ids.end());
       bodies.push_back(std::move(answer.body));
       if (is_last) break;
@@ -244,6 +247,7 @@ class HttpConversation final : public ProtocolSession {
       co_await wire_.connect(address);
     }
     drop_failed_attempts(bodies, templates_->answers.at("read"), pages, ids, marked_rows);
+    settings_.run->failed_elements = std::move(failed);
     settings_.run->marked_rows = std::move(marked_rows);
     const Value elements = templates_->pages->join(std::move(pages), version, ids);
     co_return workload_response(settings_.workload, "read", elements);

@@ -193,18 +193,40 @@ void drop_failed_attempts(const std::vector<std::string>& bodies, std::string_vi
   }
 }
 
-bool has_failed_row(const std::string& body, std::string_view path) {
-  if (!names_failed_attempt(body)) return false;
-  bool is_found = false;
+Value::List failed_elements(const std::string& body, std::string_view path) {
+  if (!names_failed_attempt(body)) return {};
+  Value::List elements;
   try {
     with_edited_rows(parse_json(body), path, [&](const Value::List& rows, std::string_view field) {
       const Value::List flat = with_nested_fields(rows, field);
-      is_found = std::ranges::any_of(flat, failed_attempt_test(flat));
+      const auto is_failed_attempt = failed_attempt_test(flat);
+      for (std::size_t i = 0; i < rows.size(); ++i) {
+        if (is_failed_attempt(flat[i]))
+          elements.push_back(value_at_json_path(rows[i], field).value_or(Value()));
+      }
     });
+  } catch (const JsonError&) {
+    return {};
+  }
+  return elements;
+}
+
+bool is_keyed_by_element(const std::string& body, std::string_view path) {
+  const std::size_t star = path.find("*.");
+  if (star == path.npos) return false;
+  try {
+    const Value all = parse_json(body);
+    const std::optional<Value> rows =
+        star == 0 ? all : value_at_json_path(all, path.substr(0, star - 1));
+    const auto is_key = [&](const Value::Field& row) {
+      const std::optional<Value> element = value_at_json_path(row.second, path.substr(star + 2));
+      return element && unquoted_integer(*element) == unquoted_integer(Value(row.first));
+    };
+    return rows && rows->is_map() && !rows->as_map().empty() &&
+           std::ranges::all_of(rows->as_map(), is_key);
   } catch (const JsonError&) {
     return false;
   }
-  return is_found;
 }
 
 bool is_null_list(std::string_view workload, std::string_view body) {

@@ -29,8 +29,12 @@ void drop_failed_attempts(const std::vector<std::string>& bodies, std::string_vi
                           std::vector<Value::List>& pages, Value::List& ids,
                           std::vector<MarkedRow>& uncertain);
 
-// Returns whether a row of the list has a status that says that it failed.
-bool has_failed_row(const std::string& body, std::string_view path);
+// Returns the elements of the rows whose status says that they failed.
+Value::List failed_elements(const std::string& body, std::string_view path);
+
+// Returns whether the path's first `*` goes through an object whose keys are the elements, as in
+// {"17": {"n": 17}}. Such a body cannot show a duplicate.
+bool is_keyed_by_element(const std::string& body, std::string_view path);
 
 // Returns whether a null in this body stands for the workload's empty list, as Go encodes one.
 bool is_null_list(std::string_view workload, std::string_view body);

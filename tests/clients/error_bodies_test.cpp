@@ -32,10 +32,16 @@ TEST(ErrorBodies, errors_may_be_listed_by_field) {
   EXPECT_FALSE(reports_errors(R"({"errors": {"order": ["has already been taken"]}})"));
 }
 
+TEST(ErrorBodies, an_object_hides_duplicates_only_if_its_keys_are_the_elements) {
+  EXPECT_TRUE(is_keyed_by_element(R"({"all": {"7": {"n": 7}, "9": {"n": "9"}}})", "all.*.n"));
+  EXPECT_FALSE(is_keyed_by_element(R"({"7": {"n": 7}, "8": {"n": 7}})", "*.n"));
+  EXPECT_FALSE(is_keyed_by_element(R"([{"n": 0}])", "*.n"));
+}
+
 TEST(ErrorBodies, a_row_that_is_not_applied_has_failed_only_beside_applied_ones) {
   const std::string waiting = R"([{"applied":false,"n":1},{"applied":false,"n":1}])";
   EXPECT_EQ(without_failed_attempts(waiting, "*.n"), waiting);
-  EXPECT_FALSE(has_failed_row(waiting, "*.n"));
+  EXPECT_TRUE(failed_elements(waiting, "*.n").empty());
   EXPECT_EQ(without_failed_attempts(R"([{"applied":true,"n":1},{"applied":false,"n":1}])", "*.n"),
             R"([{"applied":true,"n":1}])");
 }
