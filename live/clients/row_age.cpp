@@ -17,9 +17,11 @@ namespace {
 
 using std::chrono::seconds;
 
-// A forecast has a count for each of these shifts, and then one for the distant future.
+// A forecast has a count for each of these shifts, and then for those of the distant future.
 constexpr int near_shifts[] = {0, 5, 10, 20, 30, 45, 60, 90, 120, 180, 300, 450, 600};
-constexpr seconds distant_shift = std::chrono::days(400);
+// Each is twice the last, up to over a year, since a query may also ignore rows that are too old.
+constexpr int distant_shifts = 16;
+constexpr int past_shifts = 4;  // of those, how many also go back in time
 constexpr seconds forecast_interval{1};
 
 // A function's name ends with a parenthesis, since a column may have the same name.
@@ -102,17 +104,45 @@ bool hides_clock(const std::string& sql, SqlDialect dialect, const Value::List& 
   return false;
 }
 
-std::string make_forecast_query(const std::string& sql, SqlDialect dialect) {
-  if (!reads_clock(sql_tokens(sql, dialect))) return "";
+// Counts the query's rows at each near shift and at the first `distant` ones, times `sign`.
+std::string counts_query(const std::string& sql, SqlDialect dialect, int distant, int sign) {
   std::vector<seconds> shifts(std::begin(near_shifts), std::end(near_shifts));
-  shifts.push_back(distant_shift);
+  for (int i = 0; i < distant; ++i) shifts.push_back(2 * shifts.back());
   std::vector<std::string> counts;
   counts.reserve(shifts.size());
   for (const seconds shift : shifts) {
-    counts.push_back(fmt::format("(SELECT count(*) FROM ({}) AS ahead)",
-                                 without_limit(with_time_ahead(sql, dialect, shift), dialect)));
+    counts.push_back(
+        fmt::format("(SELECT count(*) FROM ({}) AS ahead)",
+                    without_limit(with_time_ahead(sql, dialect, sign * shift), dialect)));
   }
   return fmt::format("SELECT {}", fmt::join(counts, ", "));
+}
+
+std::string make_forecast_query(const std::string& sql, SqlDialect dialect) {
+  return reads_clock(sql_tokens(sql, dialect)) ? counts_query(sql, dialect, distant_shifts, 1) : "";
+}
+
+// An age is the current time less something. A row may well leave `WHERE lease_end > now()` as time
+// passes.
+std::string make_past_query(const std::string& sql, SqlDialect dialect) {
+  std::vector<std::string_view> tokens = sql_tokens(sql, dialect);
+  std::erase(tokens, " ");
+  for (std::size_t at = 0; at < tokens.size(); ++at) {
+    const std::size_t end = at + clock_call_length(tokens, at);
+    if (end == at || end == tokens.size()) continue;
+    if (tokens[end] == "-" || (at >= 2 && strings::lower_case(tokens[at - 2]) == "date_sub"))
+      return counts_query(sql, dialect, past_shifts, -1);
+  }
+  return "";
+}
+
+std::int64_t max_count(const Value::List& rows) {
+  std::int64_t most = 0;
+  for (const Value& row : rows) {
+    for (const Value& count : row.as_list())
+      most = std::max(most, count.is_integer() ? count.as_integer() : 0);
+  }
+  return most;
 }
 
 struct Forecast {
@@ -123,14 +153,14 @@ struct Forecast {
 std::optional<Forecast> read_forecast(const Value::List& rows) {
   if (rows.size() != 1) return {};
   const Value::List& counts = rows.front().as_list();
-  if (counts.size() != std::size(near_shifts) + 1 ||
-      !std::ranges::all_of(counts, &Value::is_integer)) {
+  if (counts.size() <= std::size(near_shifts) || !std::ranges::all_of(counts, &Value::is_integer)) {
     return {};
   }
-  const auto most = std::ranges::max_element(counts.begin(), counts.end() - 1, {},
-                                             &Value::as_integer);  // the first such
+  const auto most =
+      std::ranges::max_element(counts.begin(), counts.begin() + std::size(near_shifts), {},
+                               &Value::as_integer);  // the first such
   return Forecast{seconds(near_shifts[most - counts.begin()]),
-                  std::max<std::int64_t>(0, counts.back().as_integer() - most->as_integer())};
+                  max_count(rows) - most->as_integer()};
 }
 
 }  // namespace
@@ -162,10 +192,17 @@ std::string with_time_ahead(const std::string& sql, SqlDialect dialect, seconds 
 AgingRows::AgingRows(std::string sql, SqlDialect dialect)
     : sql_(std::move(sql)),
       dialect_(dialect),
-      forecast_query_(make_forecast_query(sql_, dialect)) {}
+      forecast_query_(make_forecast_query(sql_, dialect)),
+      past_query_(make_past_query(sql_, dialect)) {}
 
 void AgingRows::take_initial_forecast(const Value::List& rows) {
   initial_distant_rows_ = read_forecast(rows).value_or(Forecast()).distant_rows;
+}
+
+void AgingRows::take_initial_past(const Value::List& rows) { initial_past_rows_ = max_count(rows); }
+
+void AgingRows::take_past(const Value::List& rows) {
+  expired_rows_ = std::max<std::int64_t>(0, max_count(rows) - initial_past_rows_);
 }
 
 std::string AgingRows::definitions_query() const {

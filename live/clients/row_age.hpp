@@ -33,6 +33,14 @@ class AgingRows {
   // Takes its result from before the first request, so that existing rows are not waited for.
   void take_initial_forecast(const Value::List& rows);
 
+  // The query that counts the rows with the current time moved back, or an empty string if `sql`
+  // computes no age. It finds rows that have only left a window such as the last minute.
+  const std::string& past_query() const { return past_query_; }
+  // These take its result from before the first request, and from when `sql` returns no rows.
+  void take_initial_past(const Value::List& rows);
+  void take_past(const Value::List& rows);
+  std::int64_t expired_rows() const { return expired_rows_; }
+
   // Returns a query for the definitions of views and functions, or an empty string if they are
   // known.
   std::string definitions_query() const;
@@ -52,13 +60,14 @@ class AgingRows {
  private:
   std::string sql_;
   SqlDialect dialect_;
-  std::string forecast_query_;
+  std::string forecast_query_, past_query_;
   bool has_definitions_ = false, has_unknown_limit_ = false;
   std::optional<Elapsed> last_forecast_;
   std::chrono::seconds longest_need_{};  // the most that any forecast has asked for
   Elapsed wait_until_{};
   bool has_upcoming_rows_ = false;
   std::int64_t initial_distant_rows_ = 0, distant_rows_ = 0;
+  std::int64_t initial_past_rows_ = 0, expired_rows_ = 0;
 };
 
 }  // namespace faultrig::live

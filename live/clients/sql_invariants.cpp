@@ -277,6 +277,13 @@ class SqlInvariantWatch final : public RunObserver {
         rules.not_judged.push_back(fmt::format("{}:{}: invariant `{}{}{}", place.file, place.line,
                                                query.invariant.name, query_failure_on_data,
                                                query.data_error));
+      } else if (query.aging.expired_rows() > 0) {
+        const SourcePlace& place = query.invariant.place;
+        rules.not_judged.push_back(fmt::format(
+            "{}:{}: invariant `{}{}{} of its rows only became too old for it; remove its upper "
+            "limit on the age",
+            place.file, place.line, query.invariant.name, final_query_failure,
+            query.aging.expired_rows()));
       } else if (distant_rows > 0 && !has_other_conditions) {
         const SourcePlace& place = query.invariant.place;
         rules.not_judged.push_back(fmt::format(
@@ -317,6 +324,7 @@ class SqlInvariantWatch final : public RunObserver {
     // Once it has held at the end, its tables are looked at until one of them has rows.
     std::vector<std::string> unseen_tables = {};
     std::set<std::string> empty_tables = {};
+    bool awaits_past = false;  // an eventual one has held, perhaps because its rows became too old
 
     bool is_decided() const { return has_held_at_end || (violation && !is_eventual); }
   };
@@ -336,6 +344,7 @@ class SqlInvariantWatch final : public RunObserver {
   void send_due_queries() {
     for (Query& query : queries_) {
       if (!query.is_in_flight && !query.unseen_tables.empty()) look_for_rows(query);
+      if (!query.is_in_flight && query.awaits_past) look_for_expired_rows(query);
       if (!query.is_in_flight && query.has_worked) read_definitions(query);
       if (!query.is_in_flight && may_be_catching_up(query)) watch_column_sums(query);
       const bool is_early =
@@ -452,6 +461,8 @@ class SqlInvariantWatch final : public RunObserver {
     ++results_;
     query.violation.reset();
     query.has_held_at_end = is_final && rows->as_list().empty();
+    query.awaits_past =
+        query.has_held_at_end && query.invariant.is_eventual && !query.aging.past_query().empty();
     if (query.has_held_at_end && !query.is_eventual) {
       query.unseen_tables = filtered_tables(query.invariant.sql);
     }
@@ -474,6 +485,13 @@ class SqlInvariantWatch final : public RunObserver {
         {},
         driver_->now(),
         query.node};
+  }
+
+  static void look_for_expired_rows(Query& query) {
+    send(query, query.aging.past_query(), [&query](const RpcResult& result) {
+      if (const Value* const rows = rows_of(result)) query.aging.take_past(rows->as_list());
+      query.awaits_past = false;
+    });
   }
 
   // Asks for a row of the next table. A name that is not a table only gets an error.
@@ -548,6 +566,14 @@ class SqlInvariantWatch final : public RunObserver {
       });
     }
     await_results();
+    for (Query& query : queries_) {
+      if (query.is_in_flight || !query.is_eventual || query.aging.past_query().empty()) continue;
+      send(query, query.aging.past_query(), [&query](const RpcResult& result) {
+        if (const Value* const rows = rows_of(result))
+          query.aging.take_initial_past(rows->as_list());
+      });
+    }
+    await_results();
   }
 
   void make_progress() {
@@ -592,7 +618,7 @@ class SqlInvariantWatch final : public RunObserver {
     }
     make_progress();
     return std::ranges::all_of(queries_, [&](const Query& query) {
-      return is_done(query) && query.unseen_tables.empty();
+      return is_done(query) && query.unseen_tables.empty() && !query.awaits_past;
     });
   }
 

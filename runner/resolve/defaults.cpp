@@ -173,7 +173,7 @@ void decide_on_pages(const TargetManifest& manifest, RunPlan& plan) {
 bool merges_equal_rows(const std::string& statement) {
   static const LogExpression first_column(R"(^\S+: +select\s+(?<column>[\w."`]+)[\s,])");
   static const LogExpression grouping(
-      R"(\bgroup\s+by\s+(?<column>[\w."`]+)\s*(?:order\b[^)]*|;)?$)");
+      R"(\bgroup\s+by\s+(?<column>[\w."`]+)\s*(?:order\b(?:[^()]|\([^()]*\))*|;)?$)");
   const std::string sql = strings::lower_case(strings::trim(statement));
   const auto column_of = [&](const LogExpression& expression) {
     return expression.fields_in(sql).value_or(Value()).field_or_nil("column");
@@ -186,10 +186,20 @@ bool merges_equal_rows(const std::string& statement) {
   return !group.is_nil() && (group == Value(1) || group == first);
 }
 
+// A filter on single rows cannot, unless it reads a count or a view that is named for duplicates.
+bool may_find_duplicates(const SqlInvariant& invariant) {
+  static const LogExpression signs(
+      R"(\b(count|sum|join|group|exists|over|from\b.*\bselect|from \w+( \w+)?,)\b|)"
+      R"((>|<>|!=) ?1\b|>= ?2\b|dup|twice|once|double)");
+  const std::string text = strings::lower_case(invariant.name + " " + invariant.sql);
+  return signs.matches_line(fmt::format("{}", fmt::join(strings::words(text, " \t\r\n"), " ")));
+}
+
 // If the read hides duplicates, their check cannot fail. An invariant may look for them instead.
 void decide_on_merged_reads(const TargetManifest& manifest, RunPlan& plan) {
   const std::string read = request_template(manifest, plan, "read");
-  if (plan.workload != "exactly_once" || !manifest.invariants.empty() ||
+  if (plan.workload != "exactly_once" ||
+      std::ranges::any_of(manifest.invariants, may_find_duplicates) ||
       !is_statement(manifest, read) || plan.workload_options.has("merged_reads")) {
     return;
   }

@@ -9,7 +9,7 @@ for read in 'array_agg(n)' "string_agg(n::text, ',')"; do
   expect_output 'without an aggregate'
 done
 for read in 'DISTINCT n FROM jobs' 'n, count(*) FROM jobs GROUP BY n' 'n FROM jobs GROUP BY 1 ORDER BY 1;' \
-  'n FROM jobs UNION SELECT n FROM jobs'; do
+  'n FROM jobs GROUP BY n ORDER BY min(n)' 'n FROM jobs UNION SELECT n FROM jobs'; do
   run 2 --set "client.read=db: SELECT $read"
   expect_output 'cannot show a duplicate'
 done
@@ -21,7 +21,13 @@ expect_output '.element. must not stand in quotes'
 run 254 --set client.protocol=postgres
 expect_output 'needs protocol = "http"'
 
-printf '[invariants]\nonce = "SELECT n FROM jobs GROUP BY n HAVING count(*) >= 1"\n' >>target.toml
+# Only an invariant that can find duplicates makes up for such a read.
+printf '[invariants]\npositive = "SELECT n FROM jobs WHERE n < 0"\n' >>target.toml
+run 2 --set 'client.read=db: SELECT DISTINCT n FROM jobs'
+echo 'once = "SELECT n FROM jobs GROUP BY n HAVING count(*) > 1"' >>target.toml
+run 0 --set 'client.read=db: SELECT DISTINCT n FROM jobs'
+
+sed -i '/^positive = /d; s/) > 1"/) >= 1"/' target.toml
 expect_exit 1 faultrig try ./target.toml
 expect_output 'already broken without faults'
 run 1
