@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdint>
 #include <filesystem>
 #include <stdexcept>
 #include <string>
@@ -16,6 +15,7 @@
 #include "harness/backend_traits.hpp"
 #include "harness/plan/compose_name.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "harness/server_output.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_files.hpp"
 
@@ -31,21 +31,7 @@ bool is_database_file(std::string_view path) {
          path.ends_with("/LOG") || path.ends_with("/LOG.old");
 }
 
-// Whether most of the first lines have a log level, as a store's own records would not.
-bool reads_like_output(const fs::path& path) {
-  constexpr std::size_t sample_size = 4096;
-  std::uint64_t offset = 0;
-  const std::string sample = read_from(path, offset).substr(0, sample_size);
-  const std::vector<std::string_view> lines = strings::words(sample, "\n");
-  const auto has_level = [](std::string_view line) {
-    return strings::contains_any(line, {"INFO", "WARN", "ERROR", "DEBUG", "NOTICE",
-                                        "level=", "\"level\":", "[info]", "[notice]", " HTTP/1."});
-  };
-  return 2 * std::ranges::count_if(lines, has_level) > std::ssize(lines);
-}
-
-// A store's own log may also end in .log, so such a file is told by its name or its lines. Lock
-// files are the data of a lock server.
+// Lock files are the data of a lock server.
 bool may_hold_data(const fs::path& path, std::string_view workload) {
   constexpr std::string_view other_kinds[] = {".pid", ".lock", ".conf",       ".cfg", ".cnf",
                                               ".ini", ".toml", ".properties", ".pem", ".crt",
@@ -55,11 +41,7 @@ bool may_hold_data(const fs::path& path, std::string_view workload) {
   if (extension == ".lock" && (workload == "lock" || workload == "fencing")) return true;
   if (strings::is_among(stem, settings) && is_database_file(name)) return true;
   if (strings::is_among(extension, other_kinds) || strings::is_among(stem, settings)) return false;
-  if (name == "app.log" || name == "application.log") return false;
-  if (extension != ".log") return true;
-  return !strings::contains_any(stem, {"server", "error", "access", "stdout", "output", "stderr",
-                                       "debug", "console"}) &&
-         !reads_like_output(path);
+  return extension != ".log" || !is_server_output(path);
 }
 
 // Whether the text is the pattern with something in place of each {placeholder}.
@@ -201,7 +183,7 @@ void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement
         shown(record.shared_file));
   } else if (is_invalid && had_restart && !record.discarded_file.empty()) {
     why = fmt::format(
-        "the system seems to keep its data in {}, but that folder is emptied at every start; "
+        "the system seems to keep its data in {}, whose folder is emptied at every start; "
         "give it {{data}} as its folder",
         shown(record.discarded_file));
   } else if (!is_invalid && record.has_empty_data && record.reads_at_end &&

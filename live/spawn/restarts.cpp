@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "harness/server_output.hpp"
 #include "harness/stored_files.hpp"
 #include "live/spawn/own_folders.hpp"
 
@@ -28,9 +29,12 @@ bool append_text(const Descriptor& file, const std::string& text) {
 // Processes share memory through /dev/shm.
 bool looks_like_data(const std::string& path) {
   const auto has = [&](std::string_view part) { return path.find(part) != std::string::npos; };
-  if (has("hsperfdata") || has("-cache") || has("__pycache__") || has("/tmp/.")) return false;
+  const bool is_database = path.ends_with(".db") || has(".sqlite");
+  if (has("hsperfdata") || (has("-cache") && !is_database) || has("__pycache__") || has("/tmp/."))
+    return false;
   if (has("/shm/sem.") || has("/shm/psm_") || has("/shm/PostgreSQL.")) return false;
-  if (path.ends_with(".log")) return has("wal") || has("journal") || has("data");
+  if (path.ends_with(".log"))
+    return has("wal") || has("journal") || has("data") || !is_server_output(path);
   constexpr std::string_view endings[] = {".pid", ".lock", ".lck", ".so", ".jar", ".conf", ".out"};
   return std::ranges::none_of(endings, [&](auto ending) { return path.ends_with(ending); });
 }

@@ -44,3 +44,10 @@ expect_output 'emptied at every start'
 sed -i '/^setup/d; s|touch /tmp/pids/pid|touch booted \&\& echo rows >/tmp/app.db|' target.toml
 expect_exit 2 faultrig run --plan plan.toml --settle 3s
 expect_output 'keep its data in /tmp/app.db'
+
+# A log in /tmp may be the store's, unless it reads like a server's messages.
+sed -i 's|touch booted .. ||; s|/tmp/app.db|/tmp/orders.log|' target.toml
+expect_exit 2 faultrig run --plan plan.toml --settle 3s
+expect_output 'keep its data in /tmp/orders.log'
+sed -i 's|echo rows|date +%T|' target.toml
+expect_exit 1 faultrig run --plan plan.toml --settle 3s
