@@ -106,7 +106,11 @@ std::string evidence_words(const FaultRecord& fault) {
     return !seen.target.empty() && seen.what == first.what;
   });
   if (are_alike) return fmt::format("{} nodes: {} each", all.size(), first.what);
-  return fmt::format("{}; and {} more", to_text(first), all.size() - 1);
+  const auto lost = std::ranges::find_if(all, [](const FaultEvidence& seen) {
+    return seen.what.find(") lost") != std::string::npos &&
+           seen.what.find("(0 bytes)") == std::string::npos;
+  });
+  return fmt::format("{}; and {} more", to_text(lost == all.end() ? first : *lost), all.size() - 1);
 }
 
 bool in_force(const FaultRecord& fault, Time from, Time to) {

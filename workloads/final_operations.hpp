@@ -37,6 +37,7 @@ struct FinalPhase {
   // Returns whether a key's value is older than its last acknowledged update. That gets as much
   // time as a disagreement between nodes. Null if the workload cannot tell.
   std::function<bool(const Value& key, const Value& value)> is_stale = {};
+  bool ignores_order = false;  // a list that only comes in another order has not changed
 };
 
 // Returns the generator that runs the phase.

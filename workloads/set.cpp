@@ -73,6 +73,7 @@ GeneratorPtr final_reads(const WorkloadSettings& settings, const SetOptions& set
   };
   last.quiet = std::max(set.quiet, Duration(settings.convergence));
   last.max_lag = set.within;
+  last.ignores_order = true;
   last.patience = settings.settle;
   if (known != nullptr) last.nothing_is_missing = shows_all(std::move(known));
   if (settings.convergence.count() == 0) return final_operations(std::move(last));

@@ -115,8 +115,14 @@ class Settling final : public Generator {
       return;
     }
     std::optional<Value>& answer = asker.answers[asker.next];
-    if (answer != event.value) {
-      answer = event.value;
+    Value value = event.value;
+    if (phase_->ignores_order && value.is_list()) {
+      Value::List elements = value.as_list();
+      std::sort(elements.begin(), elements.end());
+      value = Value(std::move(elements));
+    }
+    if (answer != value) {
+      answer = std::move(value);
       last_news_ = event.time;
       nothing_is_missing_ = false;
     }

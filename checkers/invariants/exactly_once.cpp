@@ -279,9 +279,9 @@ class ExactlyOnceChecker final : public Checker {
     return overtaken >= min_stalled_requests;
   }
 
-  static void report_missing(const FinalReads& reads, const RequestFates& requests,
-                             const std::vector<const RequestFate*>& missing, bool is_draining,
-                             PropertyFindings& findings) {
+  void report_missing(const FinalReads& reads, const RequestFates& requests,
+                      std::vector<const RequestFate*> missing, bool is_draining,
+                      PropertyFindings& findings) const {
     std::int64_t newest_arrived = -1;
     Time newest_sent{};
     for (const auto& [element, request] : requests) {
@@ -295,12 +295,15 @@ class ExactlyOnceChecker final : public Checker {
     const bool has_backlog = std::ranges::count_if(missing, is_newer) >= min_stalled_requests;
     const bool is_unordered = is_draining && drains_out_of_order(reads, requests);
     const std::string waited = short_time(reads.length());
+    // The example of a stall is its first request, and not an earlier job that was interrupted.
+    if (has_backlog && !is_draining) std::ranges::stable_partition(missing, is_newer);
     for (const RequestFate* request : missing) {
       // The backlog is not ahead of a request that much later ones have overtaken.
       const bool is_overtaken =
           is_draining && request->acknowledged->invoke_time + std::chrono::seconds(1) < newest_sent;
+      const bool is_queued = has_backlog || (is_draining && rules_.within && is_newer(request));
       const bool is_lost =
-          request->first_read != nullptr || (!is_unordered && (!has_backlog || is_overtaken));
+          request->first_read != nullptr || (!is_unordered && (!is_queued || is_overtaken));
       const auto make = [&] {
         const char* const why = is_lost       ? ""
                                 : is_draining ? ", behind a backlog that was still draining"
