@@ -149,9 +149,12 @@ void excuse_starvation(Verdict& verdict, const RunRecord& record) {
 // A node that listens late has not failed to recover if it got less time than its first start took.
 void excuse_slow_start(Verdict& verdict, const RunRecord& record,
                        std::span<const Operation> operations) {
+  constexpr Duration margin = std::chrono::seconds(10);  // as for the wait before the final reads
+  const Time limit = *record.healed + 2 * record.ready.value_or(Time{}) + margin;
   const auto has_served_since = [&](const std::string& node) {
     return std::ranges::any_of(operations, [&](const Operation& one) {
-      return one.node == node && one.outcome == Outcome::ok && one.invoke_time > record.healed;
+      return one.node == node && one.outcome == Outcome::ok && one.invoke_time > record.healed &&
+             one.invoke_time < limit;
     });
   };
   if (record.ready <= record.recovery->timeout ||

@@ -380,8 +380,16 @@ class RunInProgress {
   void measure_connectivity() {
     const auto patience = std::max(plan_.settle, std::chrono::floor<milliseconds>(*record_.ready));
     const Time began = now();
+    // A shorter recovery timeout holds too. Fast clocks would only shorten it further.
+    bool has_deadline =
+        record_.recovery && clock_speed(plan_) == 1 && !parts_.supervisor->has_corrupted_data();
     while (true) {
+      const bool is_overdue = has_deadline && now() >= began + record_.recovery->timeout;
       record_.connectivity = parts_.cluster.probe(probe_patience(began + patience, now()));
+      if (is_overdue) {
+        has_deadline = false;
+        note_nodes_that_listen_late();
+      }
       const bool is_starting = record_.recovery && is_any_restarting(began);
       if (record_.connectivity.whole() && !is_starting) {
         record_.connected = now();
@@ -404,6 +412,12 @@ class RunInProgress {
     record_.warnings.push_back(
         fmt::format("the network was not fully connected {} ms after healing: {}", patience.count(),
                     describe(record_.connectivity)));
+  }
+
+  // A node that keeps exiting is among the failed starts instead.
+  void note_nodes_that_listen_late() {
+    if (!parts_.supervisor->failed_starts().empty()) return;
+    record_.recovery->not_listening = refusing_nodes();
   }
 
   // The nodes that are reachable and do not listen, by the last probe.
