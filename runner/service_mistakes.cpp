@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -11,6 +13,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
+#include "harness/plan/compose_name.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "runner/service_startup.hpp"
@@ -93,6 +96,64 @@ std::string explain_by_unstarted_service(const JudgedRun& run, const TargetManif
   };
   const bool is_likely = std::ranges::all_of(run.judgement.verdicts, is_explained);
   return is_likely ? about_unstarted_services(manifest) : "";
+}
+
+// Returns how many acknowledged elements the last read lacks, if no read ever showed them, they
+// precede the first fault, and all that were sent clearly earlier are among them. Otherwise 0.
+std::size_t count_lost_first_requests(const JudgedRun& run) {
+  constexpr Duration overlap = std::chrono::milliseconds(500);
+  std::map<Value, Time> last_accepted, last_sent;
+  std::set<Value> ever_shown;
+  const Operation* last_read = nullptr;
+  for (const Operation& one : run.history.operations()) {
+    if (one.f == "add") last_sent[one.input] = one.invoke_time;
+    if (one.outcome != Outcome::ok) continue;
+    if (one.f == "add") last_accepted[one.input] = one.invoke_time;
+    if (one.f != "read" || !one.output.is_list()) continue;
+    ever_shown.insert(one.output.as_list().begin(), one.output.as_list().end());
+    last_read = &one;
+  }
+  if (last_read == nullptr) return 0;
+  const std::set<Value> kept(last_read->output.as_list().begin(),
+                             last_read->output.as_list().end());
+  std::size_t lost = 0;
+  Time last_loss{};
+  for (const auto& [element, accepted] : last_accepted) {
+    if (kept.contains(element)) continue;
+    if (ever_shown.contains(element)) return 0;
+    ++lost;
+    last_loss = std::max(last_loss, accepted);
+  }
+  const auto has_arrived_earlier = [&](const auto& sent) {
+    return kept.contains(sent.first) && sent.second + overlap < last_loss;
+  };
+  const bool is_start = precedes_first_fault(last_loss, run.record) &&
+                        std::ranges::none_of(last_sent, has_arrived_earlier);
+  return is_start && lost < last_accepted.size() ? lost : 0;
+}
+
+// A broker may drop what is published before the first subscription.
+std::string explain_by_slow_worker(const JudgedRun& run, const TargetManifest& manifest) {
+  const auto worker = std::ranges::find_if(manifest.services, [&](const Service& service) {
+    return is_background_worker(manifest, service);
+  });
+  const auto has_only_losses = [](const Verdict& verdict) {
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    const auto is_loss = [](const auto& one) { return one.property == "lost"; };
+    return verdict.validity != Validity::invalid ||
+           (broken != nullptr && std::ranges::all_of(broken->findings, is_loss));
+  };
+  if (worker == manifest.services.end() ||
+      !std::ranges::all_of(run.judgement.verdicts, has_only_losses)) {
+    return "";
+  }
+  const std::size_t lost = count_lost_first_requests(run);
+  if (lost == 0) return "";
+  return fmt::format(
+      "only the first requests ({}) never arrived, so {} may not have been ready for them; give it "
+      "a {} that waits until it takes work",
+      lost, worker->name,
+      names_compose_file(run.record.plan.target) ? "health check" : "`ready.log`");
 }
 
 std::string explain_by_missing_setting(const JudgedRun& run, const TargetManifest& manifest) {
@@ -198,8 +259,8 @@ void warn_of_unstarted_services(JudgedRun& run, const TargetManifest& manifest) 
 void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest) {
   if (run.judgement.validity != Validity::invalid) return;
   for (const auto explain :
-       {explain_by_late_job, explain_by_unstarted_service, explain_by_missing_setting,
-        explain_by_intended_exits, explain_by_emptied_folder}) {
+       {explain_by_late_job, explain_by_unstarted_service, explain_by_slow_worker,
+        explain_by_missing_setting, explain_by_intended_exits, explain_by_emptied_folder}) {
     const std::string explanation = explain(run, manifest);
     if (!explanation.empty())
       return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);
