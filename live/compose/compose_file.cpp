@@ -12,11 +12,13 @@
 #include <set>
 #include <sstream>
 #include <stdexcept>
+#include <utility>
 
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/store.hpp"
+#include "live/compose/known_systems.hpp"
 #include "live/compose/overrides.hpp"
 #include "live/compose/service_networks.hpp"
 #include "live/compose/service_reader.hpp"
@@ -111,7 +113,14 @@ Wish read_wish(const YamlTree& root, const ComposeContext& reading) {
   const SourcePlace place =
       block == nullptr ? SourcePlace{reading.file} : reading.location_of(*block);
   all.wish.client = Options(place.file, "client", place.line, 1);
-  if (block == nullptr) return all;
+  if (block == nullptr) {
+    for (const auto& [key, value] : root.fields) {
+      if (edit_distance(key, "x-faultrig") > 2) continue;
+      throw reading.error(value, fmt::format("unknown key `{}`", key),
+                          "did you mean `x-faultrig`?");
+    }
+    return all;
+  }
   Options crashes(place.file, "crashes"), recovery(place.file, "recovery");
   for (const auto& [key, value] : reading.map(*block, "x-faultrig")) {
     if (key == "crashes" || key == "recovery") {
@@ -137,6 +146,10 @@ Wish read_wish(const YamlTree& root, const ComposeContext& reading) {
       all.jobs = reading.texts(value, key);
     } else if (key == "leave_out") {
       all.wish.left_out = reading.texts(value, key);
+    } else if (key == "invariants" || key == "rules" || key == "events" || key == "progress" ||
+               key == "convergence") {
+      throw reading.error(value, fmt::format("a compose file cannot have `x-faultrig.{}`", key),
+                          "that check needs a manifest");
     } else {  // whoever makes the clients knows their options
       all.wish.client.set(key, plain_value(key, value), value.line, value.column);
     }
@@ -198,7 +211,56 @@ void refuse_cycle(const Services& services, const ServicePlan& plan,
   done.insert(plan.name);
 }
 
-void connect(Services& services, const YamlTree& root, const Wish& wish) {
+// Requires that there is no cycle. Each pass follows one more job.
+void mark_users_of_databases(Services& services) {
+  const auto leads_to_database = [&](const ServiceDependency& need) {
+    const ServicePlan& needed = *services.find(need.service);
+    return system_of_image(needed.image) != nullptr || (needed.is_job && needed.needs_database);
+  };
+  for (bool has_changed = true; std::exchange(has_changed, false);) {
+    for (ServicePlan& plan : services.plans) {
+      if (plan.needs_database || std::ranges::none_of(plan.needs, leads_to_database)) continue;
+      plan.needs_database = has_changed = true;
+    }
+  }
+}
+
+// links: ["db:database"] gives a service another name, which all nodes then know.
+void add_link_aliases(Services& services, const YamlTree& root, const ComposeContext& reading) {
+  std::map<std::string, std::string> linked_by_alias;
+  for (const auto& [name, service] : root.find("services")->fields) {
+    const YamlTree* const links = service.find("links");
+    if (links == nullptr || services.find(name) == nullptr) continue;
+    for (const YamlTree& link : links->items) {
+      const std::size_t colon = link.text.find(':');
+      ServicePlan* const linked = service_named(services, link.text.substr(0, colon));
+      if (linked == nullptr || colon == std::string::npos) continue;
+      const std::string alias = link.text.substr(colon + 1);
+      const std::string& first = linked_by_alias.try_emplace(alias, linked->name).first->second;
+      if (first != linked->name) {
+        throw reading.error(
+            link, fmt::format("`{}` is a name of both {} and {}", alias, first, linked->name),
+            "all nodes share one list of host names, so use the services' own names");
+      }
+      linked->aliases.push_back(alias);
+    }
+  }
+}
+
+void note_shared_aliases(const Services& services, ComposeContext& reading) {
+  std::map<std::string, std::string> owners;
+  for (const ServicePlan& plan : services.plans) {
+    for (const std::string& alias : plan.aliases) {
+      const std::string& first = owners.try_emplace(alias, plan.name).first->second;
+      if (first == plan.name) continue;
+      reading.notes.push_back(
+          fmt::format("{}:{}: {} and {} have the alias {}, so all its callers may reach only {}",
+                      plan.place.file, plan.place.line, first, plan.name, alias, first));
+    }
+  }
+}
+
+void connect(Services& services, const Wish& wish) {
   for (ServicePlan& plan : services.plans) {
     std::erase_if(plan.needs, [&](const ServiceDependency& need) {
       const bool is_left_out = std::ranges::count(wish.wish.left_out, need.service) > 0;
@@ -218,18 +280,7 @@ void connect(Services& services, const YamlTree& root, const Wish& wish) {
     std::vector<std::string> above;
     refuse_cycle(services, plan, above, done);
   }
-  // links: ["db:database"] gives a service another name.
-  for (const auto& [name, service] : root.find("services")->fields) {
-    const YamlTree* const links = service.find("links");
-    if (links == nullptr) continue;
-    for (const YamlTree& link : links->items) {
-      const std::size_t colon = link.text.find(':');
-      ServicePlan* const linked = service_named(services, link.text.substr(0, colon));
-      if (linked != nullptr && colon != std::string::npos) {
-        linked->aliases.push_back(link.text.substr(colon + 1));
-      }
-    }
-  }
+  mark_users_of_databases(services);
 }
 
 // Clients have the names c1, c2 ...
@@ -427,10 +478,12 @@ Services services_of(const YamlTree& root, const std::string& project,
   }
   expect_services(services, wish.jobs, "`x-faultrig.jobs`", wish.wish.client.place());
   expect_services(services, wish.wish.ask, "`x-faultrig.ask`", wish.wish.client.place());
-  connect(services, root, wish);
+  connect(services, wish);
+  add_link_aliases(services, root, reading);
   name_containers(services);
   if (services.nodes.empty()) throw reading.error(root, "this file has no service to run");
   merge_service_networks(services, reading);
+  note_shared_aliases(services, reading);
   services.wish = wish.wish;
   services.ready_within = timeout_of(services);
   for (const std::string& name : unset) {

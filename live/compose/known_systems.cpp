@@ -101,14 +101,10 @@ bool is_idle(const std::vector<std::string>& processes) {
 
 std::vector<std::string> suggest_application_settings(
     const std::vector<const ServicePlan*>& services) {
-  const auto is_database = [&](const ServiceDependency& need) {
-    const auto needed = std::ranges::find(services, need.service, &ServicePlan::name);
-    return needed != services.end() && system_of_image((*needed)->image) != nullptr;
-  };
   std::vector<const ServicePlan*> users;
   for (const ServicePlan* service : services) {
     if (service->is_job || system_of_image(service->image) != nullptr) continue;
-    if (std::ranges::any_of(service->needs, is_database)) users.push_back(service);
+    if (service->needs_database) users.push_back(service);
   }
   if (users.empty()) return {};
   // A worker declares no port. Copies of one server, such as api01 and api02, declare the same.

@@ -191,6 +191,7 @@ void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeCont
                           fmt::format("`{}` is not an absolute path in the container", mount.to),
                           "write a volume as SOURCE:/TARGET");
     }
+    mount.to = normal_container_path(mount.to);
     std::error_code error;
     const auto status = fs::status(mount.from, error);
     if (mount.kind == ServiceMount::Kind::folder && fs::exists(status) &&
@@ -337,7 +338,9 @@ class ServiceReader {
       if (key != "faults") {
         throw reading_.error(
             given, fmt::format("`x-faultrig.{}` is inside service {}", key, plan_.name),
-            "move it to the top level of the file; a service can have only `faults: false`");
+            edit_distance(key, "faults") <= 2
+                ? "did you mean `faults`?"
+                : "move it to the top level of the file; a service can have only `faults: false`");
       }
       plan_.is_spared = !reading_.flag(given, key);
     }

@@ -8,6 +8,7 @@
 #include <cctype>
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
@@ -83,6 +84,12 @@ struct FixedAddress {
   SourcePlace place;
 };
 
+// Docker takes /data/ and /data for the same mount point.
+inline std::string normal_container_path(const std::string& path) {
+  const std::filesystem::path normal = std::filesystem::path(path).lexically_normal();
+  return normal.has_filename() ? normal : normal.parent_path();
+}
+
 struct ServicePlan {
   std::string name;
   SourcePlace place;
@@ -108,7 +115,8 @@ struct ServicePlan {
   bool keeps_input_open = false;  // as a shell needs in order to keep running
   bool is_spared = false;         // no fault targets it
   bool is_job = false;
-  bool is_database = false;  // guessed from the name of its image
+  bool is_database = false;     // guessed from the name of its image
+  bool needs_database = false;  // it depends on such a service, directly or through jobs
 };
 
 // One container that is a node.

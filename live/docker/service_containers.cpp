@@ -77,7 +77,7 @@ class ServicePlanner {
     const Value* const volumes = image.config.find("Volumes");
     if (volumes == nullptr || !volumes->is_map()) return node;
     for (const auto& [path, unused] : volumes->as_map()) {
-      if (!taken.contains(path))
+      if (!taken.contains(normal_container_path(path)))
         add_mount(node, {ServiceMount::Kind::volume, "", path}, place, name);
     }
     return node;

@@ -79,6 +79,10 @@ ServiceStorage::ServiceStorage(const Services& services, const std::vector<NodeP
       // Docker creates a missing source as an empty folder.
       if (mount.kind == MountKind::folder && (!mount.is_read_only || !fs::exists(mount.from)))
         writable_sources_.insert(real_path(mount.from));
+      if (mount.kind == MountKind::folder && !mount.is_read_only && service.is_database &&
+          !fs::is_regular_file(mount.from)) {
+        database_sources_.insert(real_path(mount.from));
+      }
     }
   }
   const auto add_user = [&](const ServicePlan& service, const std::string& container) {
@@ -103,8 +107,11 @@ std::string ServiceStorage::store_name(const ServiceMount& mount) const {
   // A file of settings is not shared merely because another service mounts the whole project.
   if (mount.is_read_only && fs::is_regular_file(source) && !writable_sources_.contains(source))
     return "";
-  const auto outermost = std::ranges::find_if(
-      writable_sources_, [&](const fs::path& folder) { return is_within(source, folder); });
+  const auto has_source = [&](const fs::path& folder) { return is_within(source, folder); };
+  // Nor is a database's folder.
+  const auto of_database = std::ranges::find_if(database_sources_, has_source);
+  if (of_database != database_sources_.end()) return of_database->string();
+  const auto outermost = std::ranges::find_if(writable_sources_, has_source);
   return outermost == writable_sources_.end() ? "" : outermost->string();
 }
 

@@ -56,6 +56,7 @@ class ServiceStorage {
   const std::vector<NodePlace>& places_;
   bool has_disk_faults_;
   std::set<std::filesystem::path> writable_sources_;
+  std::set<std::filesystem::path> database_sources_;  // those of them that a database mounts
   std::map<std::string, Store> stores_;
   std::vector<SharedDisk> shared_disks_;
 };

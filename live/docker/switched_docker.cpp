@@ -44,7 +44,7 @@ class SwitchedDocker final : public SwitchedCluster, public ServiceCluster {
 
   void start(const NodeName& node) override {
     if (started_early_.erase(node) > 0) return;
-    restarted_.insert(node);
+    if (runner(node).status().how == "exit 0") finished_.insert(node);
     node_clocks().note_start(known(node));
     runner(node).start();
   }
@@ -94,7 +94,8 @@ class SwitchedDocker final : public SwitchedCluster, public ServiceCluster {
   const Services* services_;                                  // nullptr: a manifest's nodes
   std::vector<NodeName> members_ = SwitchedCluster::nodes();  // without those that were jobs
   ServiceStart order_;
-  std::set<NodeName> started_early_, restarted_, listeners_;
+  std::set<NodeName> started_early_, listeners_;
+  std::set<NodeName> finished_;  // these were restarted after an exit with status 0
   std::map<NodeName, std::uint16_t> client_ports_;
   std::exception_ptr start_failure_;
   std::vector<std::string> start_notes_;
@@ -391,8 +392,8 @@ std::vector<std::string> SwitchedDocker::remarks() {
           "have used only {0}-1; to spread the load, list {0}-1 to {0}-{1} in the caller's "
           "settings",
           service.name, service.replicas));
-    } else if (!service.always_restarts && !restarted_.contains(node.name) &&
-               runner(node.name).status().how == "exit 0") {
+    } else if (!service.always_restarts &&
+               (finished_.contains(node.name) || runner(node.name).status().how == "exit 0")) {
       all.push_back(fmt::format(
           "{0} exited with status 0 during the run; if it is a worker, give it `restart: always`, "
           "or else add `jobs: [{1}]` {2}",

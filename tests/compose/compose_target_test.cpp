@@ -10,6 +10,7 @@
 #include "experiment/promises.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "live/compose/compose_file.hpp"
+#include "live/compose/known_systems.hpp"
 
 namespace faultrig {
 namespace {
@@ -27,6 +28,17 @@ services:
 )";
   const auto no_variable = [](const std::string&) { return std::optional<std::string>(); };
   return compose_target(live::read_compose(text, "/shop/compose.yaml", no_variable), {}).manifest;
+}
+
+TEST(ComposeTarget, an_application_is_found_behind_its_migration) {
+  const live::Services services = live::read_compose(
+      R"(services:
+  db: {image: postgres, volumes: ["/var/lib/postgresql/data/"]}
+  migrate: {image: shop, depends_on: [db]}
+  api: {image: shop, depends_on: {migrate: {condition: service_completed_successfully}}})",
+      "/shop/compose.yaml", [](const std::string&) { return std::optional<std::string>(); });
+  EXPECT_EQ(live::suggest_application_settings(services).at(0), "ask: [api]");
+  EXPECT_EQ(services.find("db")->mounts.at(0).to, "/var/lib/postgresql/data");
 }
 
 TEST(ComposeTarget, a_service_depends_on_what_its_jobs_and_settings_name) {

@@ -1,0 +1,3 @@
+services: {api: {image: mine}}
+x-faultrig: {invariants: {none: SELECT 1}}
+#! cannot have `x-faultrig.invariants`

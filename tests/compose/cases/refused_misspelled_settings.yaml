@@ -1,0 +1,3 @@
+services: {api: {image: mine}}
+x-faultrigg: {ask: [api]}
+#! unknown key `x-faultrigg`
