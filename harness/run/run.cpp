@@ -380,9 +380,10 @@ class RunInProgress {
   void measure_connectivity() {
     const auto patience = std::max(plan_.settle, std::chrono::floor<milliseconds>(*record_.ready));
     const Time began = now();
-    // A shorter recovery timeout holds too. Fast clocks would only shorten it further.
-    bool has_deadline =
-        record_.recovery && clock_speed(plan_) == 1 && !parts_.supervisor->has_corrupted_data();
+    // A shorter `recovery.within` holds too.
+    bool has_deadline = record_.recovery &&
+                        parts_.supervisor->policy().recovery_timeout.count() > 0 &&
+                        !parts_.supervisor->has_corrupted_data();
     while (true) {
       const bool is_overdue = has_deadline && now() >= began + record_.recovery->timeout;
       record_.connectivity = parts_.cluster.probe(probe_patience(began + patience, now()));
