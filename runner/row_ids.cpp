@@ -76,8 +76,8 @@ std::string describe_row_ids(std::span<const Operation> operations) {
   });
   if (before == numbers.end()) return "";
   return fmt::format(
-      "the list seems to hold row IDs: it counts up by itself, and had {} when no client had sent "
-      "that; have `client.read` and `client.answer` return the column or field that holds "
+      "the list seems to hold row IDs or other numbers of its own: it had {} when no client had "
+      "sent that; have `client.read` and `client.answer` return the column or field that holds "
       "{{element}}",
       before->first + 1);
 }

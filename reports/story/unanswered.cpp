@@ -99,6 +99,9 @@ std::string advice_on_failures(std::span<const Operation> operations) {
       rejected.push_back(&operation);
   }
   if (has_hopeless && rejected.size() * 3 > all) {
+    if (http_status_in(rejected.front()->error.value_or("")) == 202) {
+      return "If status 202 means that the request will take effect, add it to `client.done`.";
+    }
     return fmt::format(
         "Check the `{}` request with faultrig try, and see the node logs. One ended with {}",
         rejected.front()->f, shown(error_for_users(rejected.front()->error.value_or(""))));
