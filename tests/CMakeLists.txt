@@ -95,7 +95,7 @@ add_test(NAME checkers.public_histories COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/chec
 set_tests_properties(checkers.public_histories PROPERTIES SKIP_RETURN_CODE 77)
 faultrig_tests(harness harness DEPENDS faultrig_harness)
 faultrig_tests(sim sim DEPENDS faultrig_harness)
-faultrig_tests(compose compose DEPENDS faultrig_compose faultrig_runner)
+faultrig_tests(compose compose DEPENDS faultrig_compose faultrig_runner faultrig_test_support)
 faultrig_tests(live live DEPENDS faultrig_test_support faultrig_clients INTEGRATION RealExt4.* languages/*)
 add_dependencies(live_tests faultrig_agent)
 # Protocol clients and Lua scripts, as far as their libraries are installed.

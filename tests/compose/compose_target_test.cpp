@@ -11,6 +11,8 @@
 #include "harness/plan/manifest_services.hpp"
 #include "live/compose/compose_file.hpp"
 #include "live/compose/known_systems.hpp"
+#include "live/docker/service_storage.hpp"
+#include "tests/live/live_support.hpp"
 
 namespace faultrig {
 namespace {
@@ -39,6 +41,29 @@ TEST(ComposeTarget, an_application_is_found_behind_its_migration) {
       "/shop/compose.yaml", [](const std::string&) { return std::optional<std::string>(); });
   EXPECT_EQ(live::suggest_application_settings(services).at(0), "ask: [api]");
   EXPECT_EQ(services.find("db")->mounts.at(0).to, "/var/lib/postgresql/data");
+}
+
+TEST(ComposeTarget, a_database_does_not_share_its_folder_with_a_mount_of_the_project) {
+  const auto shared_disks = [](const std::string& image) {
+    const live::ScratchFolder project, run;
+    const std::string text =
+        "x-faultrig: {ask: [api], protocol: http, port: 80}\nservices:\n"
+        "  api: {image: shop, volumes: ['.:/src']}\n"
+        "  store: {volumes: ['./data:/data'], image: " +
+        image + "}";
+    const auto no_variable = [](const std::string&) { return std::optional<std::string>(); };
+    const auto services =
+        compose_target(live::read_compose(text, project.path() / "compose.yaml", no_variable), {})
+            .services;
+    const std::vector<live::NodePlace> places = {{"api", {}, run.path() / "api"},
+                                                 {"store", {}, run.path() / "store"}};
+    live::ServiceStorage storage(*services, places, true);
+    live::ContainerPlan container;
+    storage.add_mount(container, "store", services->find("store")->mounts.at(0), places[1]);
+    return storage.shared_disks().size();
+  };
+  EXPECT_EQ(shared_disks("postgres"), 0u);
+  EXPECT_EQ(shared_disks("uploads"), 1u);
 }
 
 TEST(ComposeTarget, a_service_depends_on_what_its_jobs_and_settings_name) {

@@ -144,6 +144,14 @@ TEST_F(ComposeWorkers, a_job_that_resets_the_data_under_load_is_named) {
   EXPECT_TRUE(says(result.output, "The load began before a job had finished: seed"));
 }
 
+TEST_F(ComposeWorkers, a_job_that_ends_during_the_faults_is_named) {
+  const Result result = run_shop(
+      std::string(steady_worker) +
+          "  seed: {<<: *shop, command: sh -c 'until test -e /data/done/51; do sleep 0.1; done'}\n",
+      {"--faults", "pause", "--set", "nemesis.pause.targets=[\"worker\"]"});
+  EXPECT_TRUE(says(stored("run.json"), "add `jobs: [seed]`")) << result.output;
+}
+
 TEST_F(ComposeWorkers, sidecars_get_their_settings_and_keep_what_a_job_wrote) {
   const Result result = run_shop(R"(  init:
     image: shop:1
