@@ -131,7 +131,7 @@ class Settling final : public Generator {
     asker.not_before = event.time + between_rounds;
     if (!nothing_is_missing_) nothing_is_missing_ = sees_everything();
     is_behind_ =
-        phase_->max_lag > unrest_ && all_have_answered() && phase_->is_behind(last_answers());
+        phase_->max_lag > Duration{} && all_have_answered() && phase_->is_behind(last_answers());
     has_diverged_ =
         divergence_timeout_ > Duration{} && (do_nodes_disagree(askers_) || has_stale_value());
   }

@@ -37,6 +37,11 @@ Key deadline_key() {
                  "How soon background work must take effect once the healed system serves again.");
 }
 
+Key idle_time_key() {
+  return integer("within_ms", no_default, 0, ten_minutes_in_ms,
+                 "How long the final reads may stay unchanged before missing updates are lost.");
+}
+
 Key whole_reads_key(bool fallback) {
   return boolean("whole_reads", fallback, "Whether a read is known to return more than a page.")
       .default_is("depends on the request");
@@ -107,7 +112,7 @@ Keys store_workloads() {
              boolean("check_transfers", false,
                      "Whether to check that no transfer is lost or applied twice.")
                  .default_is("`true` for your own system"),
-             deadline_key(), weight("read", 1), weight("transfer", 2)}),
+             idle_time_key(), weight("read", 1), weight("transfer", 2)}),
       table("cart", "",
             {integer("carts", 4, 1, 1'000, "How many carts are in use at a time."),
              integer("operations_per_cart", 120, 1, 10'000,
@@ -121,12 +126,12 @@ Keys store_workloads() {
       table("set", "",
             joined({{choice("bodies", "g-set", {"g-set", "broadcast"},
                             "Which of Maelstrom's message formats to send."),
-                     weight("add", 19), weight("read", 1), whole_reads_key(true), deadline_key()},
+                     weight("add", 19), weight("read", 1), whole_reads_key(true), idle_time_key()},
                     eventual_keys()})),
       table("counter", "",
             joined({{max_delta, max_delta.old_name("most"),
                      boolean("negative", false, "Whether amounts may be negative."),
-                     weight("add", 2), weight("read", 1), deadline_key()},
+                     weight("add", 2), weight("read", 1), idle_time_key()},
                     eventual_keys()})),
       table("long_fork", "", {integer("group", 2, 2, 64, "How many keys are read together.")}),
       table("append", "", transaction_keys()),
@@ -138,7 +143,7 @@ Keys service_workloads() {
   return {
       table("queue", "",
             {boolean("at_least_once", false, "Whether an element may be delivered more than once."),
-             weight("enqueue", 1), weight("dequeue", 1), quiet_key(), deadline_key(),
+             weight("enqueue", 1), weight("dequeue", 1), quiet_key(), idle_time_key(),
              boolean("drain", true, "Whether clients empty the queue at the end.")}),
       table("unique_ids", "",
             {integer("final_ids", 10, 0, 10'000,
