@@ -109,7 +109,8 @@ bool has_lost_session(const Operation& operation) {
 
 bool is_throttled(const Operation& operation) {
   return strings::contains_any(strings::lower_case(operation.error.value_or("")),
-                               {"status 429", "rate limit", "throttl", "quota"});
+                               {"status 429", "rate limit", "throttl"}) ||
+         reports_exhausted_quota(operation.error.value_or(""));
 }
 
 bool ends_throttled(std::span<const Operation> operations) {

@@ -39,6 +39,16 @@ bool is_unavailable_error(std::string_view error) {
               "TRYAGAIN", "read-only", "the database system", "too many c", "Too many c"});
 }
 
+bool reports_exhausted_quota(std::string_view error) {
+  const std::string text =
+      strings::replace_all(strings::lower_case(std::string(error)), "quotation", "");
+  return strings::contains(text, "quota") &&
+         (http_status_in(error) / 100 == 4 ||
+          strings::contains_any(
+              text, {"exceed", "exhaust", "reached", "limit", "full", "over", "out of", "used",
+                     "insufficient", "no quota", "\"quota\"}"}));
+}
+
 bool mentions_login(std::string_view error) {
   return strings::contains_any(
       strings::lower_case(std::string(error)),

@@ -24,6 +24,8 @@ bool is_refusal(std::string_view error);
 bool is_unavailable_error(std::string_view error);
 // Returns whether the error mentions a session, a token or a login.
 bool mentions_login(std::string_view error);
+// Returns whether the error says that a quota is used up, and does not only name a table of quotas.
+bool reports_exhausted_quota(std::string_view error);
 // Returns whether the error speaks of a role such as leader or standby.
 bool mentions_role(std::string_view error);
 // Returns whether a response arrived, but was not what the client expects.

@@ -28,7 +28,8 @@ bool is_out_of_capacity(const Event& event) {
       event.f == "enqueue" ||
       strings::contains_any(error, {"stor", "disk", "database", "table", "cache", "list", "memory",
                                     "volume", "bucket", "collection", "set is", "log is"});
-  return strings::contains_any(error, {": status 507", "quota", "space exceeded", "maxmemory"}) ||
+  return strings::contains_any(error, {": status 507", "space exceeded", "maxmemory"}) ||
+         reports_exhausted_quota(error) ||
          (strings::contains(error, "is full") && names_store && !mentions_leakable_resource(error));
 }
 
