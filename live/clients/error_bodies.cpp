@@ -17,6 +17,13 @@ bool is_no_error(const std::string& text) {
   return std::ranges::count(words, text) > 0;
 }
 
+// Some envelopes always have an error, such as {"code": 0, "message": ""}.
+bool is_empty_field(const Value::Field& field) {
+  const Value& value = field.second;
+  return value.is_nil() || value == Value(0) || value == Value::list({}) ||
+         (value.is_string() && is_no_error(value.as_string()));
+}
+
 // Whether a field of a JSON body, at any depth and in lower case, satisfies the predicate. If
 // `entered` is not empty, only the nested objects with those names are searched.
 template <typename Predicate>
@@ -108,7 +115,7 @@ bool reports_lack_of_funds(const std::string& text) {
   if (has_body_field(text, says_completed)) return false;
   return has_body_field(text, [](const std::string& name, const Value& value) {
     if (!value.is_string() ||
-        strings::contains_any(name, {"warn", "note", "notice", "hint", "alert"}))
+        strings::contains_any(name, {"warn", "note", "notice", "hint", "alert", "last", "prev"}))
       return false;
     const std::string words = strings::replace_all(value.as_string(), "_", " ");
     if (strings::contains(words, "waived")) return false;
@@ -197,8 +204,10 @@ bool has_sign_of_failure(const std::string& text) {
       return word == Value("error") || (word.is_string() && word.as_string().starts_with("fail"));
     };
     const Value& error = body.field_or_nil("error");
-    const bool has_error = error == Value(true) || (error.is_map() && !error.as_map().empty()) ||
-                           (error.is_string() && !is_no_error(error.as_string()));
+    const bool has_error =
+        error == Value(true) ||
+        (error.is_map() && !std::ranges::all_of(error.as_map(), is_empty_field)) ||
+        (error.is_string() && !is_no_error(error.as_string()));
     const std::int64_t code = body.integer_or("code", 0);
     const bool has_message =
         body.field_or_nil("message").is_string() || body.field_or_nil("msg").is_string();

@@ -17,19 +17,35 @@ namespace {
 // Takes the rows, and the rest of the path.
 using RowEdit = std::function<void(Value::List& rows, std::string_view field)>;
 
-// Edits the list at the path's first `*`, if there is one.
+// The rows of an object are its values. It becomes a list if the edit removes some.
+Value with_edited_values(Value::Map fields, std::string_view field, const RowEdit& edit) {
+  Value::List rows;
+  for (const auto& [name, row] : fields) rows.push_back(row);
+  edit(rows, field);
+  if (rows.size() != fields.size()) return {std::move(rows)};
+  for (std::size_t i = 0; i < rows.size(); ++i) fields[i].second = std::move(rows[i]);
+  return {std::move(fields)};
+}
+
+// Edits the rows at the last `*` of the path that a field follows, if there is one.
 Value with_edited_rows(const Value& value, std::string_view path, const RowEdit& edit) {
   const std::size_t dot = path.find('.');
-  if (dot == path.npos) return value;
-  if (value.is_list() && path.starts_with("*.")) {
-    Value::List rows = value.as_list();
-    edit(rows, path.substr(dot + 1));
-    return {std::move(rows)};
+  if (dot == path.npos || (!value.is_list() && !value.is_map())) return value;
+  const std::string_view step = path.substr(0, dot), rest = path.substr(dot + 1);
+  const bool has_rows = step == "*" && !strings::contains(rest, "*.");
+  if (value.is_list()) {
+    Value::List items = value.as_list();
+    if (has_rows) edit(items, rest);
+    for (std::size_t i = 0; !has_rows && i < items.size(); ++i) {
+      if (step == "*" || step == std::to_string(i))
+        items[i] = with_edited_rows(items[i], rest, edit);
+    }
+    return {std::move(items)};
   }
-  if (!value.is_map()) return value;
   Value::Map fields = value.as_map();
+  if (has_rows) return with_edited_values(std::move(fields), rest, edit);
   for (auto& [name, field] : fields) {
-    if (name == path.substr(0, dot)) field = with_edited_rows(field, path.substr(dot + 1), edit);
+    if (step == "*" || step == name) field = with_edited_rows(field, rest, edit);
   }
   return {std::move(fields)};
 }

@@ -38,6 +38,21 @@ TEST(ErrorBodies, an_object_hides_duplicates_only_if_its_keys_are_the_elements) 
   EXPECT_FALSE(is_keyed_by_element(R"([{"n": 0}])", "*.n"));
 }
 
+TEST(ErrorBodies, an_empty_or_earlier_error_is_no_failure) {
+  EXPECT_FALSE(reports_failure(R"({"error": {"code": 0, "message": ""}})"));
+  EXPECT_TRUE(reports_failure(R"({"error": {"code": 0, "message": "no connection"}})"));
+  EXPECT_FALSE(reports_lack_of_funds(R"({"ok": true, "last_decline": "insufficient_funds"})"));
+}
+
+TEST(ErrorBodies, a_failed_attempt_is_no_duplicate_wherever_the_rows_are) {
+  const std::string failed = R"({"n":1,"status":"failed"})", paid = R"({"n":1,"status":"paid"})";
+  const std::string nested = R"([{"rows":[)" + failed + "," + paid + "]}]";
+  for (const char* path : {"*.rows.*.n", "0.rows.*.n"})
+    EXPECT_EQ(without_failed_attempts(nested, path), R"([{"rows":[)" + paid + "]}]");
+  EXPECT_EQ(without_failed_attempts(R"({"7":)" + failed + R"(,"8":)" + paid + "}", "*.n"),
+            "[" + paid + "]");
+}
+
 TEST(ErrorBodies, a_row_that_is_not_applied_has_failed_only_beside_applied_ones) {
   const std::string waiting = R"([{"applied":false,"n":1},{"applied":false,"n":1}])";
   EXPECT_EQ(without_failed_attempts(waiting, "*.n"), waiting);
