@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "checkers/transactions/transaction_checker.hpp"
 #include "harness/crash/crash_scanner.hpp"
 #include "harness/plan/spellings.hpp"
@@ -209,8 +210,11 @@ std::vector<std::string> warnings_of(const RunRecord& record) {
                     more > 0 ? ", and " + counted(more, "more time") : "", node.log_file));
     // The end of the log is about the last life.
     if (!node.down_at_end.empty() && !node.log_tail.empty()) {
-      warnings.push_back(
-          fmt::format("the log of {} ends with: {}", node.name, visible(node.log_tail.back())));
+      // An SQL error ends with a line that only points at its place.
+      const bool is_pointer =
+          strings::trim(node.log_tail.back()) == "^" && node.log_tail.size() > 2;
+      const std::string& last = node.log_tail[node.log_tail.size() - (is_pointer ? 3 : 1)];
+      warnings.push_back(fmt::format("the log of {} ends with: {}", node.name, visible(last)));
     }
   }
   if (warnings.size() > shown_warnings) {

@@ -201,6 +201,7 @@ class LiveRunner final : public InProcessRunner {
       doubt_list_mistakes(run);
     }
     warn_of_unlinked_nodes(run, experiment.manifest);
+    warn_of_missing_dependencies(run, experiment.manifest);
     warn_of_unstarted_services(run, experiment.manifest);
     if (has_user_setup(plan, experiment.manifest)) note_missing_accounts(run);
     warn_of_blind_spots(run);

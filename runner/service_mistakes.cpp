@@ -256,6 +256,25 @@ void warn_of_unstarted_services(JudgedRun& run, const TargetManifest& manifest) 
   run.record.warnings.push_back(about_unstarted_services(manifest));
 }
 
+void warn_of_missing_dependencies(JudgedRun& run, const TargetManifest& manifest) {
+  const std::vector<std::string> links = service_links(manifest);
+  for (const Service& user : manifest.services) {
+    if (!user.recipe.empty() || !user.node.failures.restarts) continue;
+    std::string texts = fmt::to_string(fmt::join(user.node.command, " "));
+    for (const auto& [name, value] : user.node.environment) texts += " " + value;
+    for (const Service& used : manifest.services) {
+      if (used.recipe.empty() || !strings::contains(texts, "{" + used.name + ".") ||
+          std::ranges::count(links, user.name + " -> " + used.name) > 0) {
+        continue;
+      }
+      run.record.warnings.push_back(fmt::format(
+          "{0} uses the address of {1}, but does not list it in `depends_on`, so no link "
+          "fault is aimed between them",
+          user.name, used.name));
+    }
+  }
+}
+
 void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest) {
   if (run.judgement.validity != Validity::invalid) return;
   for (const auto explain :

@@ -60,3 +60,8 @@ sed -i 's/password authentication failed/getaddrinfo ENOTFOUND dbb/' target.toml
 run 2 --settle 1s
 sed -i 's/ENOTFOUND dbb/ENOTFOUND metrics.example.com/' target.toml
 run 1 --settle 1s
+
+# A dependency that is not declared gets no link faults.
+sed -i '/^drains/d; s/^depends_on = .*/environment.DB = "{db.url}"/' target.toml
+run 0
+expect_output 'worker uses the address of db, but does not list it'
