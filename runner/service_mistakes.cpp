@@ -99,19 +99,23 @@ std::string explain_by_unstarted_service(const JudgedRun& run, const TargetManif
 }
 
 // Returns how many acknowledged elements the last read lacks, if no read ever showed them, they
-// precede the first fault, and all that were sent clearly earlier are among them. Otherwise 0.
+// precede the first fault, and all that were accepted earlier are among them. Otherwise 0.
 std::size_t count_lost_first_requests(const JudgedRun& run) {
-  constexpr Duration overlap = std::chrono::milliseconds(500);
-  std::map<Value, Time> last_accepted, last_sent;
-  std::set<Value> ever_shown;
+  // `last_ended` leaves out the copies of a request that had already been shown.
+  std::map<Value, Time> last_accepted, last_ended, first_shown;
   const Operation* last_read = nullptr;
   for (const Operation& one : run.history.operations()) {
-    if (one.f == "add") last_sent[one.input] = one.invoke_time;
-    if (one.outcome != Outcome::ok) continue;
-    if (one.f == "add") last_accepted[one.input] = one.invoke_time;
-    if (one.f != "read" || !one.output.is_list()) continue;
-    ever_shown.insert(one.output.as_list().begin(), one.output.as_list().end());
-    last_read = &one;
+    const Time ended =
+        one.outcome == Outcome::info ? Time::max() : one.complete_time.value_or(Time::max());
+    if (one.f == "add") {
+      const auto shown = first_shown.find(one.input);
+      if (shown != first_shown.end() && shown->second < one.invoke_time) continue;
+      last_ended[one.input] = std::max(last_ended[one.input], ended);
+      if (one.outcome == Outcome::ok) last_accepted[one.input] = one.invoke_time;
+    } else if (one.f == "read" && one.outcome == Outcome::ok && one.output.is_list()) {
+      for (const Value& element : one.output.as_list()) first_shown.try_emplace(element, ended);
+      last_read = &one;
+    }
   }
   if (last_read == nullptr) return 0;
   const std::set<Value> kept(last_read->output.as_list().begin(),
@@ -120,15 +124,15 @@ std::size_t count_lost_first_requests(const JudgedRun& run) {
   Time last_loss{};
   for (const auto& [element, accepted] : last_accepted) {
     if (kept.contains(element)) continue;
-    if (ever_shown.contains(element)) return 0;
+    if (first_shown.contains(element)) return 0;
     ++lost;
     last_loss = std::max(last_loss, accepted);
   }
   const auto has_arrived_earlier = [&](const auto& sent) {
-    return kept.contains(sent.first) && sent.second + overlap < last_loss;
+    return kept.contains(sent.first) && sent.second < last_loss;
   };
   const bool is_start = precedes_first_fault(last_loss, run.record) &&
-                        std::ranges::none_of(last_sent, has_arrived_earlier);
+                        std::ranges::none_of(last_ended, has_arrived_earlier);
   return is_start && lost < last_accepted.size() ? lost : 0;
 }
 
