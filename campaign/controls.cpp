@@ -546,7 +546,7 @@ void ControlRuns::review_missing_work(Trial& trial) {
   };
   std::string cause =
       missing_work_.harmless_cause(*finding, trial, plain, runner_.experiment().manifest, make);
-  if (cause.empty() && was_interrupted) {
+  if (was_interrupted) {
     cause = "faultrig was stopped before it had ruled out a long lease, a page size or a quota";
   }
   if (cause.empty()) return;
