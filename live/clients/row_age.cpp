@@ -123,10 +123,12 @@ std::string make_forecast_query(const std::string& sql, SqlDialect dialect) {
 }
 
 // An age is the current time less something. A row may well leave `WHERE lease_end > now()` as time
-// passes.
+// passes, and a query for the age of the newest row asks whether events have stopped.
 std::string make_past_query(const std::string& sql, SqlDialect dialect) {
   std::vector<std::string_view> tokens = sql_tokens(sql, dialect);
   std::erase(tokens, " ");
+  const auto is_max = [](std::string_view token) { return strings::lower_case(token) == "max"; };
+  if (std::ranges::any_of(tokens, is_max)) return "";
   for (std::size_t at = 0; at < tokens.size(); ++at) {
     const std::size_t end = at + clock_call_length(tokens, at);
     if (end == at || end == tokens.size()) continue;

@@ -281,7 +281,7 @@ class SqlInvariantWatch final : public RunObserver {
         const SourcePlace& place = query.invariant.place;
         rules.not_judged.push_back(fmt::format(
             "{}:{}: invariant `{}{}{} of its rows only became too old for it; remove its upper "
-            "limit on the age",
+            "limit on the age, or compare max() of the time if such rows only have to stop",
             place.file, place.line, query.invariant.name, final_query_failure,
             query.aging.expired_rows()));
       } else if (distant_rows > 0 && !has_other_conditions) {
