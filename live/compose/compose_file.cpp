@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/store.hpp"
@@ -121,6 +122,9 @@ Wish read_wish(const YamlTree& root, const ComposeContext& reading) {
     }
     return all;
   }
+  // A client program may have options of any name.
+  constexpr std::string_view manifest_checks[] = {"invariants", "rules", "events", "progress",
+                                                  "convergence"};
   Options crashes(place.file, "crashes"), recovery(place.file, "recovery");
   for (const auto& [key, value] : reading.map(*block, "x-faultrig")) {
     if (key == "crashes" || key == "recovery") {
@@ -146,8 +150,7 @@ Wish read_wish(const YamlTree& root, const ComposeContext& reading) {
       all.jobs = reading.texts(value, key);
     } else if (key == "leave_out") {
       all.wish.left_out = reading.texts(value, key);
-    } else if (key == "invariants" || key == "rules" || key == "events" || key == "progress" ||
-               key == "convergence") {
+    } else if (block->find("command") == nullptr && strings::is_among(key, manifest_checks)) {
       throw reading.error(value, fmt::format("a compose file cannot have `x-faultrig.{}`", key),
                           "that check needs a manifest");
     } else {  // whoever makes the clients knows their options
