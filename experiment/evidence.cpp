@@ -403,12 +403,14 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
 }
 
 // An outage beyond `progress.within` that the host may have caused is no anomaly, but no pass.
+// Neither is a lag beyond `within_ms`.
 void doubt_outage_on_busy_host(const RunRecord& record, Verdict& verdict) {
   if (!record.plan.has_own_system()) return;
   for (const std::string& warning : record.warnings) {
     if (warning.starts_with(progress_unchecked) && strings::contains(warning, host_overloaded)) {
       add_doubt(verdict, {UnknownCause::undecided, std::string(checks::progress)}, warning);
     }
+    if (warning.starts_with(lag_unchecked)) add_doubt(verdict, {UnknownCause::undecided}, warning);
   }
 }
 

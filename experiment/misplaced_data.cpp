@@ -160,9 +160,7 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
   }
   // A power failure may have put one of the manifest's files back as it was.
   const auto has_lost_writes = [](const FaultRecord& fault) {
-    return std::ranges::any_of(fault.evidence, [](const FaultEvidence& one) {
-      return strings::contains(one.what, ") lost") && !strings::contains(one.what, "(0 bytes)");
-    });
+    return std::ranges::any_of(fault.evidence, shows_lost_writes);
   };
   if (had_fault(record, "power", 1) && std::ranges::none_of(record.faults, has_lost_writes)) {
     record.warnings.push_back(

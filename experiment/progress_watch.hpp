@@ -23,14 +23,13 @@
 #include <vector>
 
 #include "harness/plan/manifest.hpp"
+#include "harness/run/recovery.hpp"
 #include "harness/run/run_observer.hpp"
 
 namespace faultrig {
 
 // How the warning begins if a run has not measured any wait.
 inline constexpr const char* progress_unchecked = "`progress.within` was not checked: ";
-// Part of that warning if there was an outage, but the host may have caused it.
-inline constexpr const char* host_overloaded = "the host was overloaded";
 
 class ProgressWatch final : public RunObserver {
  public:

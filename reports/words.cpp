@@ -106,10 +106,7 @@ std::string evidence_words(const FaultRecord& fault) {
     return !seen.target.empty() && seen.what == first.what;
   });
   if (are_alike) return fmt::format("{} nodes: {} each", all.size(), first.what);
-  const auto lost = std::ranges::find_if(all, [](const FaultEvidence& seen) {
-    return seen.what.find(") lost") != std::string::npos &&
-           seen.what.find("(0 bytes)") == std::string::npos;
-  });
+  const auto lost = std::ranges::find_if(all, shows_lost_writes);
   return fmt::format("{}; and {} more", to_text(lost == all.end() ? first : *lost), all.size() - 1);
 }
 

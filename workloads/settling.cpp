@@ -57,6 +57,7 @@ class Settling final : public Generator {
   Settling(std::shared_ptr<const FinalPhase> phase, const GeneratorContext& context)
       : phase_(std::move(phase)),
         unrest_(context.facts->unrest),
+        max_lag_(phase_->max_lag),
         divergence_timeout_(phase_->max_lag > Duration{} ? Duration{}
                                                          : context.facts->divergence_timeout),
         earliest_(context.now + phase_->quiet),
@@ -76,6 +77,7 @@ class Settling final : public Generator {
   }
 
   Offer offer(const GeneratorContext& context) override {
+    if (last_word_ == nullptr && context.now >= rests_at()) consider_host(*context.facts);
     const Time rest = rests_at();
     if (last_word_ == nullptr && context.now >= rest) {
       // An answer that is still to come is none of the last word's.
@@ -107,6 +109,13 @@ class Settling final : public Generator {
   std::unique_ptr<Generator> clone() const override { return std::make_unique<Settling>(*this); }
 
  private:
+  void consider_host(const RunFacts& facts) {
+    if (is_behind_ && !nothing_is_missing_ && max_lag_ < unrest_ && facts.excuses_lag &&
+        facts.excuses_lag()) {
+      max_lag_ = unrest_;
+    }
+  }
+
   void hear(Asker& asker, const Event& event) {
     asker.waits = event.type == EventType::invoke;
     if (asker.waits) return;
@@ -174,7 +183,7 @@ class Settling final : public Generator {
       return std::clamp(last_news_ + divergence_timeout_, earliest_,
                         std::max(latest, earliest_ + 2 * divergence_timeout_));
     }
-    const Duration unrest = is_behind_ ? phase_->max_lag : unrest_;
+    const Duration unrest = is_behind_ ? max_lag_ : unrest_;
     const Duration silence = all_have_answered() ? unrest : std::max(unrest, phase_->patience);
     return std::clamp(last_news_ + silence, earliest_, latest);
   }
@@ -194,6 +203,7 @@ class Settling final : public Generator {
 
   std::shared_ptr<const FinalPhase> phase_;
   Duration unrest_;
+  Duration max_lag_;  // the phase's, unless the host is overloaded
   Duration divergence_timeout_;
   Time earliest_;   // for the last word
   Time last_news_;  // when a node said something new

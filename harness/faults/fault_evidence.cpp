@@ -28,6 +28,11 @@ std::string to_text(const std::vector<FaultEvidence>& evidence) {
   return text;
 }
 
+bool shows_lost_writes(const FaultEvidence& evidence) {
+  return evidence.what.find(") lost") != std::string::npos &&
+         evidence.what.find("(0 bytes)") == std::string::npos;
+}
+
 FaultEvidence fault_evidence_from(const std::string& text,
                                   const std::vector<std::string>& targets) {
   const std::size_t end = text.find(separator);

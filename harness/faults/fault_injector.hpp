@@ -23,6 +23,8 @@ struct FaultEvidence {
 std::string to_text(const FaultEvidence& evidence);
 // Joins all items into one line, separated by semicolons.
 std::string to_text(const std::vector<FaultEvidence>& evidence);
+// Whether the evidence is of a power failure that lost some data.
+bool shows_lost_writes(const FaultEvidence& evidence);
 // Parses the text of one item of evidence, for a fault with the given `targets`.
 FaultEvidence fault_evidence_from(const std::string& text, const std::vector<std::string>& targets);
 

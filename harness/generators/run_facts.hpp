@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 
 #include "checkers/history/event.hpp"
@@ -70,6 +71,9 @@ struct RunFacts {
   Duration unrest{};
   // Replaces `unrest` while the nodes disagree with each other; zero if that makes no difference.
   Duration divergence_timeout{};
+  // Asked when updates are still missing after a `within_ms` that is shorter than `unrest`. If it
+  // returns true, the host is too overloaded for that deadline, and `unrest` applies. May be null.
+  std::function<bool()> excuses_lag = {};
   // The mean time between requests, if the plan sets a rate and the harness could fall behind it.
   std::optional<Duration> request_gap = std::nullopt;
   bool has_silences = false;      // the load comes in bursts

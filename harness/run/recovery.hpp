@@ -95,6 +95,11 @@ Duration recovery_timeout(const FailurePolicy& policy, const RunPlan& plan);
 // counts; a refusal or a timeout does not.
 bool shows_service(const Event& event);
 
+// Part of a warning that a deadline has passed, but that the host may have caused that.
+inline constexpr const char* host_overloaded = "the host was overloaded";
+// How such a warning begins for the final reads of a set, a counter or a bank.
+inline constexpr const char* lag_unchecked = "`workload.within_ms` was not checked: ";
+
 // Returns a message if the host was too overloaded for a wait of this length to count against the
 // system, and otherwise "". `cpu_wait` is the longest time that a thread waited for a processor,
 // and `stalled` the time for which faultrig itself did not run.

@@ -147,6 +147,7 @@ class RunInProgress {
       facts_.divergence_timeout = max_gossip_interval;
     }
     facts_.has_workers = parts_.setup != nullptr && parts_.setup->has_running_worker();
+    if (parts_.setup != nullptr) facts_.excuses_lag = [this] { return excuses_lag(); };
     interpreter_->tell(facts_, parts_.codec);
     attempt([&] { drive(main_load(), &RunWatch::look_for_enough); });
     record_.harness_delay = interpreter_->delay();
@@ -451,15 +452,29 @@ class RunInProgress {
 
   // Runs a step that waits for the system. If it takes long, notes whether the host was to blame.
   void wait_for_system(const std::function<void()>& step) {
+    parts_.cluster.diagnostics().longest_cpu_wait();  // it counts from the last call
+    wait_ = {now(), watch_.stalled()};
     if (!record_.recovery) return attempt(step);
-    const Time began = now();
-    const Duration stalled = watch_.stalled();
-    parts_.cluster.diagnostics().longest_cpu_wait();
     attempt(step);
     RecoveryRecord& recovery = *record_.recovery;
-    if (now() - began < recovery.timeout / 2 || !recovery.starvation.empty()) return;
-    recovery.starvation = starvation_during(
-        now() - began, parts_.cluster.diagnostics().longest_cpu_wait(), watch_.stalled() - stalled);
+    if (now() - wait_.began < recovery.timeout / 2 || !recovery.starvation.empty()) return;
+    recovery.starvation = starvation_in_wait();
+  }
+
+  std::string starvation_in_wait() {
+    wait_.for_cpu += parts_.cluster.diagnostics().longest_cpu_wait();
+    return starvation_during(now() - wait_.began, wait_.for_cpu,
+                             watch_.stalled() - wait_.stalled_before);
+  }
+
+  // See RunFacts::excuses_lag.
+  bool excuses_lag() {
+    const std::string starvation = starvation_in_wait();
+    if (starvation.empty()) return false;
+    record_.warnings.push_back(
+        fmt::format("{}updates were still missing after that time, but {}: {}", lag_unchecked,
+                    host_overloaded, starvation));
+    return true;
   }
 
   // Nobody writes any more; what the nodes know of each other must spread by itself.
@@ -862,6 +877,10 @@ class RunInProgress {
   UpdateRecovery updates_;
   std::vector<NodeName> awaited_for_updates_;      // during await_updates
   std::optional<std::size_t> changes_at_timeout_;  // of members, completed when that wait ended
+  struct Wait {
+    Time began{};
+    Duration stalled_before{}, for_cpu{};
+  } wait_;  // the current one of wait_for_system
   std::string last_symptom_;
   Time next_symptom_{};
   bool served_after_healing_ = false;

@@ -40,7 +40,12 @@ struct Replicas {
     Interpreter interpreter(time_limit(healed, workload.main),
                             {plan.clients, {"n1", "n2", "n3"}, false}, Random(5),
                             [this](const Event& event) { events.push_back(event); });
-    interpreter.tell({3, std::nullopt, unrest}, *workload.codec);
+    RunFacts facts{3, std::nullopt, unrest};
+    facts.excuses_lag = [this] {
+      ++questions_about_host;
+      return is_overloaded;
+    };
+    interpreter.tell(facts, *workload.codec);
     drive(interpreter, *workload.codec);
     now = healed;
     interpreter.continue_with(workload.final);
@@ -88,6 +93,8 @@ struct Replicas {
   NodeAnswer answer;
   RunPlan plan;
   Duration unrest = seconds(10);
+  bool is_overloaded = false;
+  int questions_about_host = 0;
   std::vector<Event> events;
   Time now{};
 };
@@ -137,6 +144,37 @@ TEST(Settling, WhatNeverArrivesIsLostOnceNothingHasChangedForLong) {
                     }));
   EXPECT_EQ(replicas.judge().substr(0, 7), "invalid");
   EXPECT_GE(*replicas.last_word(), seconds(10));
+  EXPECT_LE(*replicas.last_word(), seconds(13));
+}
+
+TEST(Settling, a_short_deadline_is_extended_only_on_an_overloaded_host) {
+  const auto judge = [](Duration lag, bool is_overloaded) {
+    Replicas replicas("set",
+                      replicated_set([=](const std::string&, Time added) { return added + lag; }));
+    replicas.plan.workload_options.set("within_ms", std::int64_t{1000});
+    replicas.is_overloaded = is_overloaded;
+    const std::string verdict = replicas.judge();
+    return std::pair(verdict.substr(0, verdict.find_first_of(" :")), replicas.questions_about_host);
+  };
+  using Result = std::pair<std::string, int>;
+  EXPECT_EQ(judge(seconds(0), true), Result("valid", 0));
+  EXPECT_EQ(judge(seconds(6), false), Result("invalid", 1));
+  EXPECT_EQ(judge(seconds(6), true), Result("valid", 1));
+  EXPECT_EQ(judge(seconds(60), true), Result("invalid", 1));
+}
+
+TEST(Settling, a_set_that_only_changes_its_order_is_at_rest) {
+  const NodeAnswer lossy = replicated_set(
+      [](const std::string& node, Time added) { return node == "n3" ? Time::max() : added; });
+  std::size_t reads = 0;
+  Replicas replicas("set", [&](const std::string& node, const Value& request, Time now) {
+    Value reply = lossy(node, request, now);
+    if (reply.string_or("type", "") != "read_ok") return reply;
+    Value::List shown = reply.find("value")->as_list();
+    if (!shown.empty()) std::swap(shown.front(), shown[++reads % shown.size()]);
+    return Value::map({{"type", "read_ok"}, {"value", Value(std::move(shown))}});
+  });
+  EXPECT_EQ(replicas.judge().substr(0, 7), "invalid");
   EXPECT_LE(*replicas.last_word(), seconds(13));
 }
 
