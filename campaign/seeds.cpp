@@ -36,9 +36,11 @@ class AttemptStrategy final : public Strategy {
         request.plan = options_.variation->with_other_faults(request.seed);
       }
       if (!request.is_stored) continue;
-      fmt::print("no invalid run yet; attempt {} of {} with seed {}{}\n", requested_,
-                 tally.rules.max_runs, request.seed,
-                 request.plan ? " and faults " + listed(request.plan->faults) : "");
+      fmt::print(
+          "{} yet; attempt {} of {} with seed {}{}\n",
+          plan_.expected_finding.empty() ? "no invalid run" : "no run with the expected finding",
+          requested_, tally.rules.max_runs, request.seed,
+          request.plan ? " and faults " + listed(request.plan->faults) : "");
       std::fflush(stdout);
     }
     return batch;

@@ -46,7 +46,7 @@ inline constexpr Example examples[] = {
     {"suite", "faultrig suite suite.toml", "Runs every combination of a matrix."},
     {"merge", "faultrig merge suite-1 suite-2", "Combines the results of a sharded suite."},
     {"diff", "faultrig diff runs/0001-raft_kv runs/0002-raft_kv", "Compares two runs."},
-    {"grade", "faultrig grade raft submissions/", "Grades the submissions of a class."},
+    {"grade", "faultrig grade raft submissions/*", "Grades the submissions of a class."},
     {"lab", "faultrig lab check raft", "Validates a lab against its own solutions."},
     {"try", "faultrig try ./target.toml", "Shows a few requests and responses, without faults."},
     {"init", "faultrig init http --command 'node server.js' --port 8080",

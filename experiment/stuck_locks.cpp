@@ -160,13 +160,8 @@ class WatchedLock {
 
 }  // namespace
 
-void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
-                       Verdict& verdict) {
-  const RunPlan& plan = record.plan;
-  if (plan.workload != "lock" || record.simulation || !plan.has_own_system() ||
-      !plan.workload_script.empty()) {
-    return;
-  }
+std::string describe_stuck_lock(std::span<const Operation> operations, const RunRecord& record) {
+  if (record.plan.workload != "lock" || !record.plan.workload_script.empty()) return "";
   std::map<Value, WatchedLock> locks;
   Time last_grant{};
   for (const Operation* next : in_order_of_grants(operations)) {
@@ -179,10 +174,16 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
   }
   for (const auto& [key, lock] : locks) {
     const std::string symptom = lock.symptom();
-    if (symptom.empty()) continue;
-    return add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
-                     fmt::format("lock {} {}", printable(key.to_string()), symptom));
+    if (!symptom.empty()) return fmt::format("lock {} {}", printable(key.to_string()), symptom);
   }
+  return "";
+}
+
+void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
+                       Verdict& verdict) {
+  if (record.simulation || !record.plan.has_own_system()) return;
+  const std::string symptom = describe_stuck_lock(operations, record);
+  if (!symptom.empty()) add_doubt(verdict, {UnknownCause::undecided, possible_anomaly}, symptom);
 }
 
 }  // namespace faultrig

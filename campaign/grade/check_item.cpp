@@ -63,13 +63,14 @@ const char* finding_with(const UnexpectedExits& ends, const char* finding) {
 }
 
 bool is_always_declined(const RequestCounts& answers) {
-  return answers.answered >= enough_declined && answers.done == 0;
+  return answers.answered + answers.rejected >= enough_declined && answers.done == 0;
 }
 
 void add_answers(const SeedResult& look, std::map<std::string, RequestCounts>& totals) {
   for (const auto& [kind, answers] : look.answers) {
     totals[kind].asked += answers.asked;
     totals[kind].answered += answers.answered;
+    totals[kind].rejected += answers.rejected;
     totals[kind].done += answers.done;
   }
 }
@@ -87,6 +88,19 @@ std::string last_output_of(const RunRecord& record, const std::string& story) {
   }
   return story.find(text) == story.npos ? "\nIts last output:\n" + text : "";
 }
+
+// Something that costs an item only if most of its runs show it.
+struct RecurringSymptom {
+  std::uint64_t runs = 0;
+  std::uint64_t first_seed = 0;
+  std::string first;  // its description in that run
+
+  void note(std::uint64_t seed, const std::string& description) {
+    if (description.empty() || runs++ > 0) return;
+    first_seed = seed;
+    first = description;
+  }
+};
 
 struct ScenarioRuns {
   std::uint64_t runs = 0;
@@ -226,6 +240,10 @@ class OneItem {
     ++grade_.seeds;
     if (look.is_unknown) ++grade_.unknown;
     if (look.is_unknown) first_unknown_ = first_unknown_.value_or(look.seed);
+    if (why_unknown_.empty() && !look.why_unknown.empty())
+      why_unknown_ = fmt::format("; seed {}: {}", look.seed, printable(look.why_unknown, 400));
+    if (look.is_unknown) malformed_.note(look.seed, look.malformed_response);
+    stuck_locks_.note(look.seed, look.stuck_lock);
     note_scenario(look);
     if (look.is_unknown && !look.ends.first.empty()) {
       ++ended_;
@@ -243,12 +261,15 @@ class OneItem {
     ++counted_runs_;
     messages_ += look.messages;
     add_answers(look, answers_);
+    merge_script_metrics(look.metrics, metrics_);
+    limits_ = look.limits;
     first_seed_ = first_seed_.value_or(look.seed);
     // Variants may be the only runs that count, and the first ones need not suit the program.
     if (is_retrying_ && !item_.slow_plans.empty()) return;
     const auto is_hopeless = [this](const auto& kind) {
       const bool is_silent = counted_runs_ >= enough_silent_runs &&
-                             kind.second.asked >= enough_requests && kind.second.answered == 0;
+                             kind.second.asked >= enough_requests &&
+                             kind.second.answered + kind.second.rejected == 0;
       return (item_.answered > 0 && is_silent) || is_always_declined(kind.second);
     };
     is_lost_by_totals_ = (counted_runs_ == enough_to_log && !check_logs()) ||
@@ -429,9 +450,14 @@ class OneItem {
           is_declined
               ? fmt::format(
                     "all {} `{}` requests that were answered in {} were answered with an error",
-                    answers.answered, kind, seeds)
+                    answers.answered + answers.rejected, kind, seeds)
               : fmt::format("{} of {} `{}` requests were answered in {}; at least {} % must be",
                             answers.answered, answers.asked, kind, seeds, item_.answered);
+      if (!is_declined && answers.rejected > 0) {
+        grade_.reason +=
+            fmt::format("; {} more got a malformed response or an error, which does not count",
+                        answers.rejected);
+      }
       if (!ends.first.empty()) grade_.reason += "; " + ends.first;
       return false;
     }
@@ -502,6 +528,38 @@ class OneItem {
     return false;
   }
 
+  bool check_symptom(const RecurringSymptom& symptom, const char* finding) {
+    if (symptom.runs * 2 <= grade_.seeds) return true;
+    lose(finding, "", symptom.first_seed, "");
+    grade_.reason = fmt::format("{} in {} of {}; seed {}: {}", finding, symptom.runs,
+                                counted(grade_.seeds, "seed"), symptom.first_seed, symptom.first);
+    grade_.hint.clear();
+    return false;
+  }
+
+  Verdict limits_of_script() const { return judge_limits(metrics_, limits_, counted_runs_ < 2); }
+
+  bool check_limits_of_script() {
+    const Verdict verdict = limits_of_script();
+    if (verdict.validity != Validity::invalid) return true;
+    lose(verdict.checker, "", first_seed_.value_or(1), "");
+    grade_.reason =
+        fmt::format("in {}, {}", counted(counted_runs_, "seed"), fmt::join(verdict.reasons, "; "));
+    return false;
+  }
+
+  // False if the item is left ungraded, since one of its rules or limits was never checked.
+  bool has_checked_all() {
+    const Verdict limits = limits_of_script();
+    const std::string why = limits.reasons.empty() ? untried_rule_ : limits.reasons.front();
+    if (why.empty()) return true;
+    grade_.status = ItemStatus::ungraded;
+    grade_.reason = not_judged;
+    grade_.for_staff.push_back(fmt::format("in {}, {}", counted(grade_.seeds, "seed"), why));
+    repeat_with(first_seed_.value_or(1));
+    return false;
+  }
+
   // The seeds without a failure that could have shown one. Recovery is seen where the
   // verdict is unknown, too.
   std::uint64_t telling_seeds() const {
@@ -510,8 +568,10 @@ class OneItem {
   }
 
   void decide(std::size_t asked_for) {
-    if (grade_.seeds > 0 && (!check_ends() || !check_answers() || !check_successes() ||
-                             !check_logs() || !check_messages())) {
+    if (grade_.seeds > 0 &&
+        (!check_ends() || !check_answers() || !check_successes() || !check_logs() ||
+         !check_messages() || !check_symptom(malformed_, "malformed responses") ||
+         !check_symptom(stuck_locks_, "a lock is not freed") || !check_limits_of_script())) {
       is_lost_by_totals_ = grade_.status == ItemStatus::lost;
       if (is_lost_by_totals_ && is_out_of_time_) leave_shortfall_open();
       return;
@@ -519,7 +579,7 @@ class OneItem {
     const bool has_all_scenarios = check_scenarios();
     const std::uint64_t telling = telling_seeds();
     if (telling == 0 || telling * min_checked < asked_for) return leave_open(telling);
-    if (!has_all_scenarios) return;
+    if (!has_all_scenarios || !has_checked_all()) return;
     grade_.status = ItemStatus::earned;
     grade_.reason = fmt::format("no failure in {}: the failure rate is below {:.2g} %{}",
                                 counted(telling, "seed"), failure_rate(0, telling).high * 100,
@@ -529,8 +589,8 @@ class OneItem {
           fmt::format("time ran out after {} of {} seeds", grade_.seeds, asked_for));
     }
     if (grade_.unknown * 2 > grade_.seeds) {
-      grade_.for_staff.push_back(
-          fmt::format("{} of {} runs were inconclusive", grade_.unknown, grade_.seeds));
+      grade_.for_staff.push_back(fmt::format("{} of {} runs were inconclusive{}", grade_.unknown,
+                                             grade_.seeds, why_unknown_));
     }
   }
 
@@ -558,6 +618,7 @@ class OneItem {
       grade_.for_staff.push_back(
           telling == 0 ? fmt::format("none of {} runs was conclusive", grade_.seeds)
                        : fmt::format("only {} of {} runs were conclusive", telling, grade_.seeds));
+      grade_.for_staff.back() += why_unknown_;
     }
   }
 
@@ -577,6 +638,10 @@ class OneItem {
   std::uint64_t ended_ = 0;                  // unknown since a node ended by itself
   std::optional<std::uint64_t> first_end_;   // the first seed of these
   std::optional<std::uint64_t> first_unknown_;
+  std::string why_unknown_;  // "; seed 1: ..." for the first run that gave a reason
+  RecurringSymptom malformed_, stuck_locks_;  // the former in inconclusive runs only
+  ScriptMetrics metrics_;                     // of the counted runs
+  std::vector<ScriptMetricLimit> limits_;
   bool is_out_of_time_ = false;
   bool is_retrying_ = false;  // the given seeds are done
   bool is_lost_by_totals_ = false;

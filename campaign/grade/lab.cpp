@@ -11,6 +11,7 @@
 
 #include "campaign/grade/lab_keys.hpp"
 #include "campaign/seeds.hpp"
+#include "checkers/built_in_checks.hpp"
 #include "checkers/history/text_lines.hpp"
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
@@ -302,6 +303,30 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
   return item;
 }
 
+std::set<std::string> declared_liveness_checks(const LabItem& item) {
+  std::set<std::string> declared;
+  for (std::size_t i = 0; i < item.plan_count(); ++i) {
+    if (item.plan_at(i).progress.count() > 0) declared.emplace(checks::progress);
+    if (item.plan_at(i).convergence.count() > 0) declared.emplace(checks::convergence);
+  }
+  return declared;
+}
+
+// They are left to the `recovers` items, so that no defect costs twice, but are never ignored.
+void assign_liveness_checks(std::vector<LabItem>& items) {
+  std::set<std::string> enforced;
+  for (const LabItem& item : items) {
+    if (item.guarantee == Guarantee::recovers) enforced.merge(declared_liveness_checks(item));
+  }
+  for (LabItem& item : items) {
+    for (const std::string& check : declared_liveness_checks(item)) {
+      if (enforced.contains(check)) continue;
+      item.liveness_checks.insert(check);
+      item.graded_by += check;
+    }
+  }
+}
+
 // An item is lost with any item that it needs.
 void add_needed(std::vector<LabItem>& items) {
   for (LabItem& item : items) {
@@ -510,6 +535,7 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
   }
   check_arguments(lab, root);
   check_needs(lab.items, root);
+  assign_liveness_checks(lab.items);
   add_needed(lab.items);
   for (const TomlTable& mistake : root.list("mistake")) {
     lab.mistakes.push_back(read_mistake({mistake.plain(), keys.at("mistake")}, lab));

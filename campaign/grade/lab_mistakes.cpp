@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <iterator>
 #include <vector>
 
@@ -41,7 +42,13 @@ std::string why_command_is_wrong(const Lab& lab, const std::string& error) {
       return strings::contains(word, program.file);
     };
     if (!program.build.empty() || std::ranges::any_of(program.command, names_file)) continue;
-    const std::string word = nearest_word(program.file, program.command);
+    const auto same_kind = std::ranges::find_if(program.command, [&](const std::string& word) {
+      const std::filesystem::path ending = std::filesystem::path(word).extension();
+      return !ending.empty() && ending == std::filesystem::path(program.file).extension();
+    });
+    const std::string word = same_kind != program.command.end()
+                                 ? *same_kind
+                                 : nearest_word(program.file, program.command);
     if (word.empty() || !strings::contains(error, word)) continue;
     if (!strings::contains_any(error, {"No such file", "Cannot find module"})) continue;
     return fmt::format("the lab's command runs `{}`, but students hand in `{}`", word,

@@ -9,7 +9,9 @@
 #include <vector>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/findings.hpp"
+#include "experiment/stuck_locks.hpp"
 #include "harness/client.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "harness/run/service.hpp"
@@ -26,15 +28,55 @@ std::string first_anomaly(const JudgedRun& run) {
   return findings.front().name();
 }
 
+// A Lua workload's limits apply to all of an item's seeds together.
+bool is_about_one_run(const Verdict& verdict) {
+  return verdict.checker != checks::crashes && verdict.checker != limits_verdict;
+}
+
 // A run in which a node stayed down has shown nothing about safety.
 Validity validity_without_crashes(const JudgedRun& run) {
   const auto is_down = [](const NodeRecord& node) { return !node.down_at_end.empty(); };
   Validity validity =
       std::ranges::any_of(run.record.nodes, is_down) ? Validity::unknown : Validity::valid;
   for (const Verdict& verdict : run.judgement.verdicts) {
-    if (verdict.checker != checks::crashes) validity = worst(validity, verdict.validity);
+    if (is_about_one_run(verdict)) validity = worst(validity, verdict.validity);
   }
   return validity;
+}
+
+std::string first_doubt(const JudgedRun& run) {
+  for (const Verdict& verdict : run.judgement.verdicts) {
+    if (verdict.validity == Validity::unknown && is_about_one_run(verdict) &&
+        !verdict.reasons.empty()) {
+      return verdict.reasons.front();
+    }
+  }
+  return "";
+}
+
+// A `cas` or a withdrawal may be declined, but an unconditional update has no reason to be.
+bool is_unconditional(const Operation& operation, const std::string& workload) {
+  return workload == "counter" || workload == "set" || workload == "unique_ids" ||
+         (workload == "register" && operation.f == "write");
+}
+
+bool is_malformed(const Operation& operation) {
+  return operation.error && error_prefix(*operation.error) == "malformed reply";
+}
+
+void count_responses(const JudgedRun& run, SeedResult& result) {
+  for (const Operation& operation : run.history.operations()) {
+    RequestCounts& counts = result.answers[operation.f];
+    ++counts.asked;
+    if (operation.outcome == Outcome::ok) ++counts.done;
+    if (!is_answered(operation)) continue;
+    const bool is_rejected =
+        is_malformed(operation) ||
+        (operation.outcome != Outcome::ok && is_unconditional(operation, run.record.plan.workload));
+    ++(is_rejected ? counts.rejected : counts.answered);
+    if (is_malformed(operation) && result.malformed_response.empty())
+      result.malformed_response = fmt::format("`{}` got a {}", operation.f, *operation.error);
+  }
 }
 
 // An anomaly costs the items about safety, and what does not get on again the one about recovery:
@@ -55,12 +97,20 @@ std::string failure_for(const JudgedRun& run, const LabItem& item, const Unexpec
   const bool asks_for_life = item.crashes_fail || item.guarantee == Guarantee::works ||
                              item.guarantee == Guarantee::recovers;
   if (!record.ready || (asks_for_life && ends.any)) return node_ended;
-  if (item.guarantee != Guarantee::recovers) return "";
+  if (item.guarantee != Guarantee::recovers) {
+    for (const Verdict& verdict : run.judgement.verdicts) {
+      if (verdict.validity == Validity::invalid && item.liveness_checks.contains(verdict.checker))
+        return verdict.checker;
+    }
+    return "";
+  }
   const bool has_own_rules = !record.plan.rules.empty() || has_waits(record.plan);
   if (has_own_rules && !record.broken_invariants.empty()) return first_anomaly(run);
   for (const Verdict& verdict : run.judgement.verdicts) {
-    if (verdict.validity == Validity::invalid && checks::is_about_liveness(verdict.checker))
-      return verdict.checker;
+    const bool is_about_service = checks::is_about_liveness(verdict.checker) ||
+                                  verdict.checker == checks::service_limits ||
+                                  verdict.checker == checks::availability;
+    if (verdict.validity == Validity::invalid && is_about_service) return verdict.checker;
   }
   return record.reads_at_end && !record.recovered ? "no recovery" : "";
 }
@@ -112,12 +162,12 @@ SeedResult seed_result_of(const JudgedRun& run, const LabItem& item) {
   look.may_be_host_load = run.record.interrupted || look.ends.causes.contains(EndCause::too_slow) ||
                           look.ends.causes.contains(EndCause::killed);
   look.is_unknown = look.failure.empty() && validity_without_crashes(run) == Validity::unknown;
-  for (const Operation& operation : run.history.operations()) {
-    RequestCounts& answers = look.answers[operation.f];
-    ++answers.asked;
-    if (is_answered(operation)) ++answers.answered;
-    if (operation.outcome == Outcome::ok) ++answers.done;
-  }
+  if (look.is_unknown) look.why_unknown = first_doubt(run);
+  count_responses(run, look);
+  if (item.guarantee == Guarantee::works)
+    look.stuck_lock = describe_stuck_lock(run.history.operations(), run.record);
+  look.metrics = run.figures;
+  look.limits = run.limits;
   if (run.record.rules && !run.record.rules->lacking_events.empty()) {
     look.untried_rule = run.record.rules->lacking_events.back();
   }
@@ -174,11 +224,17 @@ UnexpectedExits unexpected_exits_of(const RunRecord& record) {
 
 // By the messages of Go, Python, Node.js and Ruby.
 bool lacks_module(const std::string& output) {
+  // A path names a file of the submission, unless it is that of the kit.
+  if (strings::contains_any(
+          output, {"Cannot find module './", "Cannot find module '../", "Cannot find module '/"})) {
+    return strings::contains(output, "Cannot find module './faultrig");
+  }
   return std::ranges::any_of(
       std::initializer_list<const char*>{
           "no required module provides package", "cannot find module providing package",
           "missing go.sum entry", "module lookup disabled", "go: downloading ",
-          "ModuleNotFoundError: ", "Error: Cannot find module ", "cannot load such file -- "},
+          "ModuleNotFoundError: ", "Error: Cannot find module ", "]: Cannot find package ",
+          "cannot load such file -- "},
       [&](const char* message) { return output.find(message) != output.npos; });
 }
 

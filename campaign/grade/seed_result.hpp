@@ -51,7 +51,8 @@ inline constexpr const char* not_judged =
 // Counts the requests of one type and their responses.
 struct RequestCounts {
   std::uint64_t asked = 0;
-  std::uint64_t answered = 0;  // got any response except a redirect
+  std::uint64_t answered = 0;  // got a response that the request's protocol provides for
+  std::uint64_t rejected = 0;  // got a malformed one, or an error that only avoids the work
   std::uint64_t done = 0;      // completed with the outcome `ok`
 };
 
@@ -61,6 +62,11 @@ struct SeedResult {
   bool may_be_host_load =
       false;  // it took too long or was killed, which a busy host can also cause
   bool is_unknown = false;
+  std::string why_unknown;         // the first reason that a check gave; may be empty
+  std::string malformed_response;  // the error of the first such request; usually empty
+  std::string stuck_lock;          // see describe_stuck_lock; set only for a `works` item
+  ScriptMetrics metrics;           // of a Lua workload, whose limits apply to all seeds together
+  std::vector<ScriptMetricLimit> limits;
   std::string unmet_wait;  // why its scenario did not occur; set by the caller of `seed_result_of`
   // why a rule never applied: "rule ... was not tried: no `voted` had term"
   std::string untried_rule;

@@ -384,6 +384,31 @@ void note_missing_module(const std::string& output, BuiltSubmission& in) {
       output);
 }
 
+std::vector<std::string> submissions_in(const Lab& lab, const fs::path& folder) {
+  const auto has_program = [&](const fs::path& place) {
+    // The packages of one solution to MIT's labs have files of the same name.
+    return std::ranges::any_of(lab.programs, [&](const LabProgram& program) {
+      std::error_code ignored;
+      return program.kit != mit_kit && fs::exists(place / program.file, ignored);
+    });
+  };
+  std::error_code error;
+  if (!fs::is_directory(folder, error) || has_program(folder)) return {};
+  std::vector<std::string> all;
+  int with_program = 0;
+  for (const auto& entry : fs::directory_iterator(folder, error)) {
+    const std::string name = entry.path().filename().string();
+    if (!entry.is_directory(error) || name.starts_with('.') || name == "grades" || name == "runs" ||
+        name == "__MACOSX") {
+      continue;
+    }
+    all.push_back(entry.path().string());
+    if (has_program(folder_with(entry.path(), lab.programs))) ++with_program;
+  }
+  std::ranges::sort(all);
+  return with_program >= 2 ? all : std::vector<std::string>();
+}
+
 // As much as all its programs may have one by one, and never less than a compiler needs.
 std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once) {
   constexpr std::uint64_t for_compilers_mb = 4096;

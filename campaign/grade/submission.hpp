@@ -39,6 +39,10 @@ std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once);
 // Returns a tool that the submission needs and this host lacks, such as "go", or an empty string.
 std::string missing_tool_for(const Lab& lab, const std::filesystem::path& work);
 
+// Returns the subfolders of `folder` if it holds a whole class: no program of its own, and one in
+// at least two subfolders. Otherwise the result is empty.
+std::vector<std::string> submissions_in(const Lab& lab, const std::filesystem::path& folder);
+
 // The time limit of a build, and the function that kills the processes that it leaves behind.
 struct BuildControl {
   TimeLimits limit = {std::chrono::minutes(3), std::chrono::minutes(3)};

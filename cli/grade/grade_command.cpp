@@ -39,6 +39,7 @@
 #include "reports/grade_class.hpp"
 #include "reports/grade_results.hpp"
 #include "reports/words.hpp"
+#include "runner/bundled.hpp"
 #include "runner/child_processes.hpp"
 #include "runner/memory_limit.hpp"
 #include "runner/output.hpp"
@@ -277,6 +278,24 @@ void print_how_to_decide(const std::vector<Grade>& grades, const fs::path& file)
   }
 }
 
+std::vector<std::string> folders_to_grade(const Lab& lab, const GradeFlags& flags) {
+  if (flags.work.size() != 1 || !flags.gradescope.empty()) return flags.work;
+  std::vector<std::string> folders = submissions_in(lab, flags.work.front());
+  return folders.empty() ? flags.work : folders;
+}
+
+// Students have their copy of a lab under its name. The terminal and the class report are read
+// here, where only a bundled lab can be found by its name.
+void name_folder_of_lab(const Lab& lab, Grade& grade) {
+  if (fs::path(lab.folder).parent_path() == share_folder() / "labs") return;
+  const std::string command = "faultrig grade ", by_name = command + lab.name + " ";
+  const std::string folder = shell_word(fs::weakly_canonical(lab.folder).string());
+  for (ItemGrade& item : grade.items) {
+    if (item.repeat_with.starts_with(by_name))
+      item.repeat_with.replace(command.size(), lab.name.size(), folder);
+  }
+}
+
 ClassGrades grade_and_report(const Lab& lab, const std::vector<StudentSubmission>& works,
                              const GradeFlags& flags) {
   const std::vector<StaffDecision> decisions = find_decisions(lab, works, flags.results_folder);
@@ -296,7 +315,10 @@ ClassGrades grade_and_report(const Lab& lab, const std::vector<StudentSubmission
     std::fflush(stdout);
     if (!flags.quiet) progress.note_end(begun.contains(number));
   });
-  for (Grade& grade : result.grades) apply_decisions(decisions, grade);
+  for (Grade& grade : result.grades) {
+    apply_decisions(decisions, grade);
+    name_folder_of_lab(lab, grade);
+  }
   return result;
 }
 
@@ -403,7 +425,7 @@ ExitCode grade_command(const GradeFlags& flags) {
   derive_hidden_seeds(lab, flags.secret);
   if (!flags.seeds) warn_of_public_seeds(lab);
   if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", max_lab_seeds).all();
-  const std::vector<StudentSubmission> works = name_submissions(flags.work);
+  const std::vector<StudentSubmission> works = name_submissions(folders_to_grade(lab, flags));
   if (!flags.gradescope.empty() && works.size() != 1) {
     throw UsageError("--gradescope needs a single submission",
                      "each submission already gets its own results.json in the results folder");

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <poll.h>
 #include <sched.h>
 #include <sys/prctl.h>
@@ -20,10 +21,12 @@
 #include <fstream>
 #include <limits>
 #include <map>
+#include <ranges>
 #include <utility>
 #include <vector>
 
 #include "harness/client.hpp"
+#include "harness/crash/exit_cause.hpp"
 #include "harness/errors.hpp"
 #include "live/spawn/posix.hpp"
 #include "live/spawn/process_stat.hpp"
@@ -75,6 +78,18 @@ long long sum_of(const std::map<pid_t, long long>& ticks) {
 
 constexpr std::size_t max_printed = std::size_t{64} << 20;  // for one question
 constexpr std::size_t kept_words = 16'384;
+
+// Node.js ends a crash report with its version, and Java and Ruby with a stack frame. Returns the
+// report's exception in that case, and otherwise "".
+std::string exception_at_end_of(std::string_view output) {
+  const std::string_view last_line = output.substr(output.rfind('\n') + 1);
+  if (!last_line.starts_with("Node.js v") && !last_line.starts_with('\t')) return "";
+  CrashList unused;
+  ProcessLog log("", unused);
+  for (const auto line : std::views::split(output, '\n'))
+    log.add_line(std::string_view(line.begin(), line.end()), {});
+  return fmt::format("{}", fmt::join(log.find_exception({}), " | "));
+}
 constexpr std::int16_t max_processes = 2'000;
 constexpr std::chrono::seconds count_interval{1};
 constexpr std::chrono::milliseconds program_poll_interval{250};
@@ -446,7 +461,8 @@ std::string ProgramProcess::with_stderr_tail(const std::string& what) {
   const std::string_view last_line = words.substr(words.rfind('\n') + 1);
   // The kit for goroutines ends its dumps with a summary of its own.
   const bool has_summary = go_crash_.starts_with(fmt::format("fatal error: {}\n", last_line));
-  const std::string crash = has_summary ? "" : summarize_go_crash(go_crash_);
+  std::string crash = has_summary ? "" : summarize_go_crash(go_crash_);
+  if (crash.empty() && !has_summary) crash = exception_at_end_of(words);
   return fmt::format("{}; its last words: {}", what, crash.empty() ? printable(last_line) : crash);
 }
 

@@ -65,7 +65,9 @@ TEST(JudgeItem, without_a_verdict_is_not_called_free_of_failures) {
   const ItemGrade grade = judged(item, 3);
   EXPECT_EQ(grade.status, ItemStatus::ungraded) << grade.reason;
   EXPECT_EQ(grade.points(), 0);
-  EXPECT_EQ(grade.for_staff, std::vector<std::string>{"none of 3 runs was conclusive"});
+  ASSERT_EQ(grade.for_staff.size(), 1U);
+  EXPECT_TRUE(grade.for_staff[0].starts_with("none of 3 runs was conclusive; seed 1: "))
+      << grade.for_staff[0];
 }
 
 TEST(JudgeItem, judged_by_one_seed_of_many_is_not_judged) {
