@@ -414,7 +414,7 @@ bool may_be_leased(const Trial& trial, const Arrivals& arrivals) {
 bool may_have_leased_rows(const RunRecord& record) {
   return !record.faults.empty() && !record.broken_invariants.empty() &&
          std::ranges::all_of(record.broken_invariants, remaining_rows) &&
-         !record.plan.workload_options.has("within_ms") && record.plan.settle == RunPlan().settle;
+         !states_within(record.plan) && record.plan.settle == RunPlan().settle;
 }
 
 }  // namespace

@@ -3,9 +3,22 @@
 #include <charconv>
 #include <string_view>
 
+#include "checkers/invariants/applications.hpp"
 #include "checkers/strings.hpp"
 
 namespace faultrig {
+
+bool is_within_idle_time(const RunPlan& plan) {
+  constexpr std::string_view workloads[] = {"set", "counter", "bank", "queue"};
+  return strings::is_among(plan.workload, workloads);
+}
+
+bool states_within(const RunPlan& plan) {
+  const Options& options = plan.workload_options;
+  return options.has("within_ms") &&
+         (!is_within_idle_time(plan) ||
+          options.milliseconds("within_ms", {}, {}, std::chrono::hours(24)) != max_redelivery_time);
+}
 
 std::size_t remaining_rows(const BrokenInvariant& broken) {
   // Stored runs have the count only in this sentence.

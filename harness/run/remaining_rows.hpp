@@ -11,6 +11,11 @@ namespace faultrig {
 // After faults, a queue may look for expired leases only once a minute, and then retry later.
 inline constexpr Duration max_interrupted_job_wait = std::chrono::minutes(3);
 
+// Whether `workload.within_ms` is a time without a change instead of a deadline.
+bool is_within_idle_time(const RunPlan& plan);
+// Whether the plan has a `workload.within_ms` other than the default that an application gets.
+bool states_within(const RunPlan& plan);
+
 // Returns how many rows the query still returned at the end, or 0 for another kind of invariant.
 std::size_t remaining_rows(const BrokenInvariant& broken);
 

@@ -76,9 +76,31 @@ bool hides_backlog(const std::string& sql, const Value::List& rows) {
          std::set(rows.begin(), rows.end()).size() == rows.size();
 }
 
+std::string unmerged_count_query(const std::string& sql, SqlDialect dialect) {
+  constexpr std::string_view others[] = {"having", "union", "except", "intersect", "with"};
+  constexpr std::string_view last_clauses[] = {"group", "order", "limit", "fetch", ";"};
+  std::string source,
+      previous;  // the FROM and WHERE clauses, and the last word outside parentheses
+  bool merges = false, has_ended = false;
+  int depth = 0;
+  for (const std::string_view token : sql_tokens(sql, dialect)) {
+    depth += static_cast<int>(token == "(") - static_cast<int>(token == ")");
+    const std::string word = depth == 0 ? strings::lower_case(token) : "";
+    if (strings::is_among(word, others)) return "";
+    merges = merges || word == "group" || (word == "distinct" && previous == "select");
+    has_ended = has_ended || strings::is_among(word, last_clauses);
+    if (!has_ended && (!source.empty() || word == "from")) source += token;
+    if (word != " ") previous = word;
+  }
+  return merges && !source.empty() ? "SELECT count(*) " + source : "";
+}
+
 std::string numeric_columns_query(const std::string& sql) {
   static const LogExpression total(R"(\b(count|sum)\s*\()");
-  if (!total.matches_line(strings::lower_case(sql))) return "";
+  static const LogExpression position(
+      R"([<>]=?\s*(coalesce\s*\(\s*)?\(\s*select\b|\w\.\w+\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\.\w)");
+  const std::string text = strings::lower_case(sql);
+  if (!total.matches_line(text) && !position.matches_line(text)) return "";
   std::vector<std::string> tables;
   for (const std::string& table : filtered_tables(sql)) tables.push_back(bare_name(table));
   return fmt::format(

@@ -37,11 +37,16 @@ std::string without_limit(const std::string& sql, SqlDialect dialect = SqlDialec
 // and SELECT 1 WHERE EXISTS (...) do.
 bool hides_backlog(const std::string& sql, const Value::List& rows);
 
-// A query that compares a total with count() or sum() may return the same ID while the total
-// catches up. Its progress then shows only in the columns that it names.
+// SELECT DISTINCT tenant and GROUP BY tenant return the same rows while each tenant's backlog
+// drains. Returns a query that counts the rows before they are merged, or an empty string if `sql`
+// does not merge them, or filters the groups.
+std::string unmerged_count_query(const std::string& sql, SqlDialect dialect);
+
+// A query that compares a total with count() or sum(), or a position with another, may return the
+// same ID while that catches up. Its progress then shows only in the columns that it names.
 //
 // Returns a query for the table and name of each numeric column that it could name, or an empty
-// string if it compares no total.
+// string if it has no such comparison.
 std::string numeric_columns_query(const std::string& sql);
 // Takes the result of that query. Returns one for the sums of the columns that `sql` does name, or
 // an empty string if there is none.

@@ -29,7 +29,9 @@ constexpr std::string_view definitions_template =
     "SELECT table_name, view_definition FROM information_schema.views WHERE table_schema NOT IN "
     "({0}) UNION ALL SELECT concat(routine_name, '('), routine_definition "
     "FROM information_schema.routines "
-    "WHERE routine_schema NOT IN ({0})";
+    "WHERE routine_schema NOT IN ({0}) UNION ALL SELECT column_name, generation_expression "
+    "FROM information_schema.columns WHERE generation_expression <> '' AND table_schema NOT IN "
+    "({0})";
 constexpr std::string_view system_schemas = "'pg_catalog', 'information_schema', 'mysql', 'sys'";
 
 // Returns the number of tokens of the call for the current time at `at`, or 0 if there is none.
@@ -74,8 +76,9 @@ bool reads_fixed_clock(const std::vector<std::string_view>& tokens) {
   });
 }
 
-// Whether a view or a function that the query uses reads the clock, itself or through another. One
-// whose definition is not shown may do so, as for PostgreSQL's functions with an SQL-standard body.
+// Whether a view, a function or a generated column that the query uses reads the clock, itself or
+// through another. One whose definition is not shown may do so, as for PostgreSQL's functions with
+// an SQL-standard body.
 bool hides_clock(const std::string& sql, SqlDialect dialect, const Value::List& definitions) {
   std::multimap<std::string, std::string> unvisited;
   for (const Value& row : definitions) {
@@ -104,10 +107,16 @@ bool hides_clock(const std::string& sql, SqlDialect dialect, const Value::List& 
   return false;
 }
 
-// Counts the query's rows at each near shift and at the first `distant` ones, times `sign`.
-std::string counts_query(const std::string& sql, SqlDialect dialect, int distant, int sign) {
+// The near shifts, and the first `distant` ones.
+std::vector<seconds> shifts_up_to(int distant) {
   std::vector<seconds> shifts(std::begin(near_shifts), std::end(near_shifts));
   for (int i = 0; i < distant; ++i) shifts.push_back(2 * shifts.back());
+  return shifts;
+}
+
+// Counts the query's rows at each of those, times `sign`.
+std::string counts_query(const std::string& sql, SqlDialect dialect, int distant, int sign) {
+  const std::vector<seconds> shifts = shifts_up_to(distant);
   std::vector<std::string> counts;
   counts.reserve(shifts.size());
   for (const seconds shift : shifts) {
@@ -122,17 +131,29 @@ std::string make_forecast_query(const std::string& sql, SqlDialect dialect) {
   return reads_clock(sql_tokens(sql, dialect)) ? counts_query(sql, dialect, distant_shifts, 1) : "";
 }
 
-// An age is the current time less something. A row may well leave `WHERE lease_end > now()` as time
-// passes, and a query for the age of the newest row asks whether events have stopped.
+// An age takes arithmetic other than adding to the current time. A row may well leave `WHERE
+// lease_end > now()` as time passes, and a query for the age of the newest row asks whether events
+// have stopped.
 std::string make_past_query(const std::string& sql, SqlDialect dialect) {
   std::vector<std::string_view> tokens = sql_tokens(sql, dialect);
   std::erase(tokens, " ");
   const auto is_max = [](std::string_view token) { return strings::lower_case(token) == "max"; };
-  if (std::ranges::any_of(tokens, is_max)) return "";
+  if (!reads_clock(tokens) || std::ranges::any_of(tokens, is_max)) return "";
+  constexpr std::string_view arithmetic[] = {
+      "+",        "-",        "age",     "date_sub", "date_subtract", "date_add", "adddate",
+      "datediff", "timediff", "subdate", "subtime",  "timestampdiff", "addtime",  "timestampadd"};
+  const auto token_at = [&](std::size_t at) { return at < tokens.size() ? tokens[at] : ""; };
   for (std::size_t at = 0; at < tokens.size(); ++at) {
-    const std::size_t end = at + clock_call_length(tokens, at);
-    if (end == at || end == tokens.size()) continue;
-    if (tokens[end] == "-" || (at >= 2 && strings::lower_case(tokens[at - 2]) == "date_sub"))
+    if (const std::size_t length = clock_call_length(tokens, at); length > 0) {
+      at += token_at(at + length) == "+" ? length : length - 1;
+      continue;
+    }
+    const std::string word = strings::lower_case(tokens[at]);
+    const bool adds_to_clock = word.find("add") != std::string::npos && at + 2 < tokens.size() &&
+                               clock_call_length(tokens, at + 2) > 0;
+    const bool is_arithmetic = word.size() == 1 ? token_at(at + 1) != ">"  // else JSON's ->
+                                                : token_at(at + 1) == "(";
+    if (strings::is_among(word, arithmetic) && is_arithmetic && !adds_to_clock)
       return counts_query(sql, dialect, past_shifts, -1);
   }
   return "";
@@ -150,6 +171,8 @@ std::int64_t max_count(const Value::List& rows) {
 struct Forecast {
   seconds wait{};  // until the query has as many rows as it will have within the longest wait
   std::int64_t distant_rows = 0;
+  std::int64_t near_rows = 0;
+  seconds fullest{};  // the shift at which it has the most rows
 };
 
 std::optional<Forecast> read_forecast(const Value::List& rows) {
@@ -161,8 +184,11 @@ std::optional<Forecast> read_forecast(const Value::List& rows) {
   const auto most =
       std::ranges::max_element(counts.begin(), counts.begin() + std::size(near_shifts), {},
                                &Value::as_integer);  // the first such
-  return Forecast{seconds(near_shifts[most - counts.begin()]),
-                  max_count(rows) - most->as_integer()};
+  const std::vector<seconds> shifts = shifts_up_to(distant_shifts);
+  const auto fullest = static_cast<std::size_t>(
+      std::ranges::max_element(counts, {}, &Value::as_integer) - counts.begin());
+  return Forecast{seconds(near_shifts[most - counts.begin()]), max_count(rows) - most->as_integer(),
+                  most->as_integer(), shifts[std::min(fullest, shifts.size() - 1)]};
 }
 
 }  // namespace
@@ -198,7 +224,30 @@ AgingRows::AgingRows(std::string sql, SqlDialect dialect)
       past_query_(make_past_query(sql_, dialect)) {}
 
 void AgingRows::take_initial_forecast(const Value::List& rows) {
-  initial_distant_rows_ = read_forecast(rows).value_or(Forecast()).distant_rows;
+  const Forecast forecast = read_forecast(rows).value_or(Forecast());
+  initial_distant_rows_ = forecast.distant_rows;
+  if (forecast.distant_rows > 0) ask_for_rows_at(forecast.fullest);
+}
+
+void AgingRows::ask_for_rows_at(seconds shift) {
+  distant_rows_query_ = without_limit(with_time_ahead(sql_, dialect_, shift), dialect_);
+}
+
+void AgingRows::take_distant_rows(const Value::List& rows) {
+  distant_rows_query_.clear();
+  std::int64_t new_rows = 0;
+  for (const Value& row : rows) {
+    if (row.as_list().empty()) continue;
+    if (!last_forecast_) initial_ids_.insert(row.as_list().front());
+    if (!initial_ids_.contains(row.as_list().front())) ++new_rows;
+  }
+  distant_rows_ = std::max(distant_rows_, new_rows - near_rows_);
+}
+
+void AgingRows::restart() {
+  last_forecast_.reset();
+  longest_need_ = {};
+  wait_until_ = {};
 }
 
 void AgingRows::take_initial_past(const Value::List& rows) { initial_past_rows_ = max_count(rows); }
@@ -233,6 +282,10 @@ void AgingRows::take_forecast(const Value::List* rows, Elapsed now) {
   }
   has_upcoming_rows_ = forecast->wait > seconds(0);
   distant_rows_ = std::max<std::int64_t>(0, forecast->distant_rows - initial_distant_rows_);
+  // Initial rows that have left must not make up for rows of the run.
+  near_rows_ = forecast->near_rows;
+  if (distant_rows_ == 0 && forecast->distant_rows > 0 && !initial_ids_.empty())
+    ask_for_rows_at(forecast->fullest);
   // A row that is kept fresh, such as a heartbeat, asks for the same wait again and again.
   if (forecast->wait > longest_need_) {
     longest_need_ = forecast->wait;
@@ -241,7 +294,8 @@ void AgingRows::take_forecast(const Value::List* rows, Elapsed now) {
 }
 
 bool AgingRows::is_waiting(Elapsed now) const {
-  const bool lacks_result = !forecast_query_.empty() && !last_forecast_;
+  const bool lacks_result =
+      (!forecast_query_.empty() && !last_forecast_) || !distant_rows_query_.empty();
   return (has_upcoming_rows_ && now < wait_until_) ||
          ((lacks_result || has_unknown_limit_ || distant_rows_ > 0) && now < default_wait);
 }

@@ -61,15 +61,8 @@ bool is_data_error(std::string_view sqlstate) {
   return strings::is_among(sqlstate.substr(0, 2), classes);
 }
 
-// In these workloads, `within_ms` is a time without a change, and it has a default.
-bool states_idle_time(const RunPlan& plan) {
-  constexpr std::string_view workloads[] = {"set", "counter", "bank", "queue"};
-  return plan.workload_options.has("within_ms") && strings::is_among(plan.workload, workloads);
-}
-
 bool states_deadline(const RunPlan& plan) {
-  return (plan.workload_options.has("within_ms") && !states_idle_time(plan)) ||
-         plan.settle != RunPlan().settle;
+  return (states_within(plan) && !is_within_idle_time(plan)) || plan.settle != RunPlan().settle;
 }
 
 bool has_faults(const RunPlan& plan) { return !plan.faults.empty() || !plan.fault_script.empty(); }
@@ -82,15 +75,24 @@ bool is_lease_control(const RunPlan& plan) {
 }
 
 Duration max_idle_time(const RunPlan& plan) {
-  if (states_idle_time(plan)) return time_to_settle(plan);
+  if (states_within(plan) && is_within_idle_time(plan)) return time_to_settle(plan);
   return has_faults(plan) ? max_interrupted_job_wait : default_idle_time;
+}
+
+// Returns the text in lower case, without its comments and with empty strings. The functions below
+// take that.
+std::string code_of(const std::string& sql, SqlDialect dialect) {
+  std::string code;
+  for (const std::string_view token : sql_tokens(sql, dialect))
+    code += token.starts_with('\'') ? "''" : strings::lower_case(token);
+  return code;
 }
 
 // Leaves out what stands in parentheses, such as subqueries.
 std::string outer_query(const std::string& sql) {
   std::string text;
   int depth = 0;
-  for (const char c : strings::lower_case(sql)) {
+  for (const char c : sql) {
     if (c == ')') --depth;
     if (depth <= 0) text += c;
     if (c == '(') ++depth;
@@ -127,9 +129,8 @@ std::string_view last_column(std::string_view columns) {
 }
 
 // Such as SELECT count(*) = 1 FROM charges GROUP BY order_id, which returns the correct rows too.
-bool grades_every_row(const std::string& sql, const Value& row) {
+bool grades_every_row(const std::string& text, const Value& row) {
   static const LogExpression filter(R"(\b(where|having|join|except|intersect)\b)");
-  const std::string text = strings::lower_case(sql);
   const std::string columns = text.substr(0, find_keyword(text, "from"));
   if (row.as_list().empty()) return false;
   // MySQL has no Booleans, and a number may also come from a condition within a function or a CASE.
@@ -144,16 +145,19 @@ bool grades_every_row(const std::string& sql, const Value& row) {
           (strings::contains(columns, "count(") && !strings::contains(text, "having")));
 }
 
-// Such as WITH gone AS (DELETE FROM orders RETURNING id) SELECT ..., which passes for a query.
+// Such as WITH gone AS (DELETE FROM orders RETURNING id) SELECT ..., or the DELETE alone. Both pass
+// for queries.
 bool changes_rows(const std::string& sql) {
   static const LogExpression change(R"(\bas\s*\(\s*(insert|update|delete|merge)\s)");
-  return change.matches_line(strings::lower_case(sql));
+  static const LogExpression returning(
+      R"((^|[;)])\s*(insert|update|delete|merge|replace)\s.*\breturning\b)");
+  return change.matches_line(sql) || returning.matches_line(sql);
 }
 
 // Its rows cannot be told apart.
 bool selects_constant(const std::string& sql) {
   static const LogExpression constant(R"(^\s*select\s+(1|true)\b)");
-  return constant.matches_line(strings::lower_case(sql));
+  return constant.matches_line(sql);
 }
 
 bool has_alternatives(const std::string& sql) {
@@ -188,17 +192,19 @@ class SqlInvariantWatch final : public RunObserver {
         is_lease_control_(is_lease_control(plan)) {
     const auto run = std::make_shared<ClientRun>();
     for (const SqlInvariant& invariant : manifest.invariants) {
-      if (changes_rows(invariant.sql)) {
-        throw invariant.place.error(fmt::format("invariant `{}` changes rows", invariant.name),
-                                    "write a SELECT that returns the offending rows");
-      }
       const Service& service = *find_service(manifest, invariant.service);
       const ClientMaker make = raw_service_client(service, run, invariant.place);
       const SqlDialect dialect =
           protocol_of(service) == "mysql" ? SqlDialect::mysql : SqlDialect::postgres;
-      queries_.push_back(
-          {invariant, replica_names(service).front(), make({loop_, network, 0, invariant_timeout}),
-           AgingRows(invariant.sql, dialect), without_limit(invariant.sql, dialect)});
+      const std::string code = code_of(invariant.sql, dialect);
+      if (changes_rows(code)) {
+        throw invariant.place.error(fmt::format("invariant `{}` changes rows", invariant.name),
+                                    "write a SELECT that returns the offending rows");
+      }
+      queries_.push_back({invariant, replica_names(service).front(),
+                          make({loop_, network, 0, invariant_timeout}),
+                          AgingRows(invariant.sql, dialect), without_limit(invariant.sql, dialect),
+                          code, unmerged_count_query(invariant.sql, dialect)});
     }
   }
 
@@ -208,7 +214,7 @@ class SqlInvariantWatch final : public RunObserver {
     return {.on_progress = true,
             .on_tick = true,
             .settle_timeout =
-                AgingRows::max_wait + std::max(settle_, max_drain_time) + invariant_timeout};
+                2 * AgingRows::max_wait + std::max(settle_, max_drain_time) + invariant_timeout};
   }
   void on_progress(const RunProgress& progress) override {
     const RunPhase before = std::exchange(phase_, progress.phase);
@@ -247,7 +253,7 @@ class SqlInvariantWatch final : public RunObserver {
             query.invariant.name, AgingRows::default_wait.count()));
       }
       const std::int64_t distant_rows = query.has_held_at_end ? query.aging.distant_rows() : 0;
-      const bool has_other_conditions = has_alternatives(query.invariant.sql);
+      const bool has_other_conditions = has_alternatives(query.code);
       if (distant_rows > 0 && has_other_conditions) {
         record.warnings.push_back(fmt::format(
             "invariant `{}` ignores rows for longer than the run lasts, and would return {} later",
@@ -301,6 +307,10 @@ class SqlInvariantWatch final : public RunObserver {
     std::unique_ptr<NodeClient> client;
     AgingRows aging;
     std::string unlimited_sql;  // shows the whole backlog
+    std::string code;           // see code_of
+    std::string count_query;    // see unmerged_count_query
+    std::optional<Value> min_count = {};
+    Time count_due{};
     // One that depends on the time becomes eventual if it returns rows after a clock fault.
     bool is_eventual = invariant.is_eventual;
     std::string rows_under_skew = {};  // describes those
@@ -346,7 +356,10 @@ class SqlInvariantWatch final : public RunObserver {
       if (!query.is_in_flight && !query.unseen_tables.empty()) look_for_rows(query);
       if (!query.is_in_flight && query.awaits_past) look_for_expired_rows(query);
       if (!query.is_in_flight && query.has_worked) read_definitions(query);
-      if (!query.is_in_flight && may_be_catching_up(query)) watch_column_sums(query);
+      if (!query.is_in_flight && query.sums_query != "" && seems_stuck(query, query.sums_due))
+        watch_column_sums(query);
+      if (!query.is_in_flight && !query.count_query.empty() && seems_stuck(query, query.count_due))
+        watch_unmerged_count(query);
       const bool is_early =
           query.is_eventual && query.has_worked && !final_since_ && !is_lease_control_;
       if (query.is_in_flight || query.is_decided() || is_early || driver_->now() < query.due) {
@@ -382,9 +395,20 @@ class SqlInvariantWatch final : public RunObserver {
     });
   }
 
-  bool may_be_catching_up(const Query& query) const {
-    return !has_deadline_ && query.violation && query.last_progress && query.sums_query != "" &&
-           driver_->now() >= std::max(query.sums_due, *query.last_progress + column_sums_interval);
+  // Its progress may then show in another query, which is next due at `due`.
+  bool seems_stuck(const Query& query, Time due) const {
+    return !has_deadline_ && query.violation && query.last_progress &&
+           driver_->now() >= std::max(due, *query.last_progress + column_sums_interval);
+  }
+
+  void watch_unmerged_count(Query& query) {
+    query.count_due = driver_->now() + column_sums_interval;
+    send(query, query.count_query, [this, &query](const RpcResult& result) {
+      const Value* const count = rows_of(result);
+      if (count == nullptr || (query.min_count && *query.min_count <= *count)) return;
+      if (query.min_count) query.last_progress = driver_->now();
+      query.min_count = *count;
+    });
   }
 
   void watch_column_sums(Query& query) {
@@ -430,15 +454,13 @@ class SqlInvariantWatch final : public RunObserver {
     const Value* const rows = rows_of(result);
     if (rows == nullptr) return take_error(query, result);
     const bool is_one_row = !query.has_worked && rows->as_list().size() == 1;
-    if (is_one_row &&
-        (is_aggregate(query.invariant.sql) ||
-         (is_initial && is_verdict_row(query.invariant.sql, rows->as_list().front())))) {
+    if (is_one_row && (is_aggregate(query.code) ||
+                       (is_initial && is_verdict_row(query.code, rows->as_list().front())))) {
       throw query.invariant.place.error(
           fmt::format("invariant `{}` always returns a row", query.invariant.name),
           "an invariant must return no rows; select the offending rows, or add a HAVING clause");
     }
-    if (!rows->as_list().empty() &&
-        grades_every_row(query.invariant.sql, rows->as_list().front())) {
+    if (!rows->as_list().empty() && grades_every_row(query.code, rows->as_list().front())) {
       throw query.invariant.place.error(
           fmt::format("invariant `{}` returns true or false for every row", query.invariant.name),
           "select only the offending rows, with WHERE or HAVING");
@@ -448,8 +470,7 @@ class SqlInvariantWatch final : public RunObserver {
     if (query.is_eventual && is_lease_control_) note_spans(query, rows->as_list());
     const std::multiset<Value> found(rows->as_list().begin(), rows->as_list().end());
     // Constant rows are alike, so only as many are old as have been there all along.
-    if (is_initial ||
-        (selects_constant(query.invariant.sql) && found.size() < query.initial_rows.size())) {
+    if (is_initial || (selects_constant(query.code) && found.size() < query.initial_rows.size())) {
       query.initial_rows = found;
     }
     if (!query.is_eventual && !found.empty() && query.aging.depends_on_time() &&
@@ -566,6 +587,8 @@ class SqlInvariantWatch final : public RunObserver {
       });
     }
     await_results();
+    for (Query& query : queries_) ask_for_distant_rows(query);
+    await_results();
     for (Query& query : queries_) {
       if (query.is_in_flight || !query.is_eventual || query.aging.past_query().empty()) continue;
       send(query, query.aging.past_query(), [&query](const RpcResult& result) {
@@ -576,6 +599,14 @@ class SqlInvariantWatch final : public RunObserver {
     await_results();
   }
 
+  static void ask_for_distant_rows(Query& query) {
+    if (query.is_in_flight || query.aging.distant_rows_query().empty()) return;
+    send(query, query.aging.distant_rows_query(), [&query](const RpcResult& result) {
+      const Value* const rows = rows_of(result);
+      query.aging.take_distant_rows(rows != nullptr ? rows->as_list() : Value::List());
+    });
+  }
+
   void make_progress() {
     send_due_queries();
     loop_.run_one_for(std::chrono::milliseconds(20));
@@ -584,11 +615,12 @@ class SqlInvariantWatch final : public RunObserver {
 
   // Returns whether a query may still get rows that are too young now.
   bool awaits_aging_rows() {
-    const auto elapsed = [this] { return driver_->now() - *healed_since_; };
+    const auto elapsed = [this] { return driver_->now() - *aging_since_; };
     bool is_waiting = false;
     for (Query& query : queries_) {
       if (query.is_decided() || !query.aging.is_waiting(elapsed())) continue;
       is_waiting = true;
+      ask_for_distant_rows(query);
       if (query.is_in_flight || !query.aging.is_forecast_due(elapsed())) continue;
       send(query, query.aging.forecast_query(), [&query, elapsed](const RpcResult& result) {
         const Value* const rows = rows_of(result);
@@ -598,10 +630,27 @@ class SqlInvariantWatch final : public RunObserver {
     return is_waiting;
   }
 
+  // Work that has only now drained may have left rows that are too young for the other invariants.
+  bool awaits_aging_of_drained_work() {
+    const auto has_drained = [](const Query& query) { return query.last_progress.has_value(); };
+    const auto is_open = [](const Query& query) {
+      return query.is_eventual && !query.has_held_at_end;
+    };
+    if (std::ranges::none_of(queries_, has_drained) || std::ranges::any_of(queries_, is_open))
+      return false;
+    if (!std::exchange(has_restarted_aging_, true)) {
+      aging_since_ = last_check_;
+      for (Query& query : queries_) {
+        if (!query.is_decided()) query.aging.restart();
+      }
+    }
+    return awaits_aging_rows();
+  }
+
   // Returns whether there is nothing more to wait for.
   bool check_after_healing() {
     last_check_ = driver_->now();
-    if (!healed_since_) healed_since_ = last_check_;
+    if (!aging_since_) aging_since_ = last_check_;
     if (!final_since_ && awaits_aging_rows()) {
       make_progress();
       return false;
@@ -613,7 +662,8 @@ class SqlInvariantWatch final : public RunObserver {
     const auto may_drain = [&](const Query& query) { return query.is_eventual && !is_done(query); };
     // Rows that drain for too long make the run unknown, but the other invariants still count.
     const bool has_waited_enough = last_check_ >= *final_since_ + std::max(settle_, max_drain_time);
-    if (!drained_since_ && (has_waited_enough || std::ranges::none_of(queries_, may_drain))) {
+    if (!drained_since_ && (has_waited_enough || std::ranges::none_of(queries_, may_drain)) &&
+        !awaits_aging_of_drained_work()) {
       drained_since_ = last_check_;
     }
     make_progress();
@@ -638,7 +688,8 @@ class SqlInvariantWatch final : public RunObserver {
   const FaultInjector* injector_ = nullptr;
   RunPhase phase_ = RunPhase::starting;
   bool is_before_load_ = false;
-  std::optional<Time> healed_since_;   // the end of the final reads
+  bool has_restarted_aging_ = false;
+  std::optional<Time> aging_since_;    // the end of the final reads, and later that of the drain
   std::optional<Time> final_since_;    // the end of the wait for young rows
   std::optional<Time> drained_since_;  // the end of the wait for eventual invariants
   Time last_check_{};                  // after healing

@@ -38,6 +38,29 @@ TEST(DrainProgress, only_the_named_columns_of_a_total_are_watched) {
   EXPECT_EQ(column_sums_query(sql, {columns[1]}), "");
 }
 
+TEST(DrainProgress, a_position_that_catches_up_is_watched) {
+  for (const char* sql : {"SELECT name FROM p WHERE pos < (SELECT max(id) FROM jobs)",
+                          "SELECT p.name FROM p, s WHERE p.pos <> s.head"}) {
+    EXPECT_NE(numeric_columns_query(sql), "") << sql;
+  }
+  EXPECT_EQ(numeric_columns_query("SELECT id FROM jobs WHERE attempts < max_attempts"), "");
+}
+
+TEST(DrainProgress, merged_rows_are_counted_before_they_are_merged) {
+  const auto count = [](const char* sql) {
+    return unmerged_count_query(sql, SqlDialect::postgres);
+  };
+  EXPECT_EQ(count("SELECT DISTINCT extract(day FROM at) FROM jobs WHERE state = 'order';"),
+            "SELECT count(*) FROM jobs WHERE state = 'order'");
+  EXPECT_EQ(count("SELECT tenant FROM (SELECT * FROM jobs ORDER BY n) j GROUP BY 1 LIMIT 3"),
+            "SELECT count(*) FROM (SELECT * FROM jobs ORDER BY n) j ");
+  for (const char* sql : {"SELECT n FROM jobs WHERE a IS DISTINCT FROM b",
+                          "SELECT n FROM jobs GROUP BY n HAVING count(*) > 1",
+                          "SELECT DISTINCT n FROM a EXCEPT SELECT n FROM b"}) {
+    EXPECT_EQ(count(sql), "") << sql;
+  }
+}
+
 TEST(DrainProgress, only_a_final_limit_is_left_out) {
   EXPECT_EQ(without_limit("SELECT 1 FROM outbox LIMIT 1"), "SELECT 1 FROM outbox ");
   EXPECT_EQ(without_limit("SELECT *\nFROM limits\nlimit 25;\n"), "SELECT * FROM limits ");

@@ -73,11 +73,41 @@ TEST(RowAge, a_heartbeat_is_waited_for_once_but_a_younger_row_extends_the_wait) 
 TEST(RowAge, only_the_distant_rows_of_the_run_count) {
   AgingRows rows = with_definitions(overdue);
   rows.take_initial_forecast(forecast(0, 0, 3));
+  rows.take_distant_rows({});
   take(rows, forecast(0, 0, 5), 0s);
   EXPECT_EQ(rows.distant_rows(), 2);
   EXPECT_TRUE(rows.is_waiting(74s));
   take(rows, forecast(0, 0, 3), 1s);
   EXPECT_FALSE(rows.is_waiting(1s));
+}
+
+TEST(RowAge, initial_rows_that_have_left_do_not_make_up_for_those_of_the_run) {
+  AgingRows rows = with_definitions(overdue);
+  rows.take_initial_forecast(forecast(0, 0, 3));
+  EXPECT_NE(rows.distant_rows_query(), "");
+  rows.take_distant_rows({Value::list({1}), Value::list({2}), Value::list({3})});
+  EXPECT_EQ(rows.distant_rows(), 0);
+  take(rows, forecast(0, 0, 2), 0s);
+  EXPECT_TRUE(rows.is_waiting(0s));
+  rows.take_distant_rows({Value::list({3}), Value::list({7})});
+  EXPECT_EQ(rows.distant_rows(), 1);
+}
+
+TEST(RowAge, each_spelling_of_an_age_is_looked_at_in_the_past) {
+  const auto has_age = [](const std::string& condition) {
+    return !AgingRows("SELECT n FROM t WHERE " + condition, SqlDialect::mysql).past_query().empty();
+  };
+  for (const char* age :
+       {"at > now() - interval 9 second", "at + interval '9 s' > now()",
+        "TIMESTAMPDIFF(SECOND, at, NOW()) < 9", "date_add(at, interval 9 second) > now()",
+        "extract(epoch from now()) - at < 9", "age(now(), at) < '9 s'"}) {
+    EXPECT_TRUE(has_age(age)) << age;
+  }
+  for (const char* other : {"lease_end > now()", "lease_end > now() + interval 9 second",
+                            "lease_end > date_add(now(), interval 9 second)", "n + 1 > 2",
+                            "job->>'a' = '-' AND age > 3 AND lease_end > now()"}) {
+    EXPECT_FALSE(has_age(other)) << other;
+  }
 }
 
 TEST(RowAge, a_limit_that_cannot_be_measured_gets_the_default_wait) {

@@ -14,6 +14,9 @@ expect_output 'always returns a row'
 sed -i 's/^no_rows = .*/no_rows = "WITH d AS (DELETE FROM kv RETURNING k) SELECT k FROM d WHERE k < 0"/' target.toml
 run 254
 expect_output 'changes rows'
+sed -i 's/^no_rows = .*/no_rows = "DELETE FROM kv WHERE k < 0 RETURNING k"/' target.toml
+run 254
+expect_output 'changes rows'
 sed -i 's/^no_rows = .*/no_rows = "SELECT EXISTS (SELECT FROM kv WHERE k < 0)"/' target.toml
 run 254
 expect_output 'always returns a row'

@@ -1,0 +1,1 @@
+../../leased_orders/schema.sql
