@@ -153,7 +153,9 @@ std::string make_past_query(const std::string& sql, SqlDialect dialect) {
                                clock_call_length(tokens, at + 2) > 0;
     const bool is_arithmetic = word.size() == 1 ? token_at(at + 1) != ">"  // else JSON's ->
                                                 : token_at(at + 1) == "(";
-    if (strings::is_among(word, arithmetic) && is_arithmetic && !adds_to_clock)
+    const bool has_no_column =
+        word == "+" && at >= 2 && tokens[at - 2] == "(" && tokens[at - 1] == ")";
+    if (strings::is_among(word, arithmetic) && is_arithmetic && !adds_to_clock && !has_no_column)
       return counts_query(sql, dialect, past_shifts, -1);
   }
   return "";

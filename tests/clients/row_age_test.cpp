@@ -105,6 +105,7 @@ TEST(RowAge, each_spelling_of_an_age_is_looked_at_in_the_past) {
   }
   for (const char* other : {"lease_end > now()", "lease_end > now() + interval 9 second",
                             "lease_end > date_add(now(), interval 9 second)", "n + 1 > 2",
+                            "now() < started() + interval 9 second",
                             "job->>'a' = '-' AND age > 3 AND lease_end > now()"}) {
     EXPECT_FALSE(has_age(other)) << other;
   }

@@ -17,10 +17,10 @@ expect_output 'only became too old'
 query 'SELECT n FROM orders WHERE leased IS NULL'
 printf '[invariants.stuck]\nsql = "%s"\n' "SELECT n FROM orders WHERE NOT is_done AND leased < now() - interval '10 s'" >>target.toml
 run 1 starts-late
-expect_output 'the query .stuck. returned'
+expect_output 'The query .stuck. returned'
 
 # Neither old jobs that get done nor a comment make up for the run's stuck jobs.
-sed -i '/^eventually/,$d' target.toml
+sed -i '/^eventually/d; /^.invariants.stuck/,$d' target.toml
 echo 'INSERT INTO orders (n) SELECT -10 * i - 1 FROM generate_series(1, 90) AS i;' >>schema.sql
 query "SELECT n FROM orders WHERE NOT is_done AND at < now() - interval '1 hour' -- stuck or lost"
 run 2 skips
