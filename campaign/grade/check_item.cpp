@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "campaign/failure_rate.hpp"
+#include "campaign/grade/lab_mistakes.hpp"
 #include "campaign/grade/late_messages.hpp"
 #include "campaign/grade/seed_result.hpp"
 #include "campaign/grade/time_limits.hpp"
@@ -33,7 +34,6 @@ constexpr std::uint64_t enough_silent_runs = 5;
 // Whether a cas meets its value is chance; that so many of one kind are declined is none.
 constexpr std::uint64_t enough_declined = 100;
 constexpr const char* not_repeatable = "not repeatable";
-constexpr const char* too_few_answers = "too few answers";
 constexpr const char* declines_everything = "declines everything";
 // In so many runs some node does what every run asks for, and not always the same one.
 constexpr std::uint64_t enough_to_log = 10;
@@ -228,10 +228,10 @@ class OneItem {
   }
 
   void take(const SeedResult& look) {
-    if (!look.ends.refusal.empty()) {
+    if (!look.ends.refusal.empty() || !look.lab_mistake.empty()) {
       grade_.status = ItemStatus::ungraded;
       grade_.reason = not_judged;
-      grade_.for_staff.push_back(look.ends.refusal);
+      grade_.for_staff.push_back(look.ends.refusal + look.lab_mistake);
       repeat_with(look.seed);
       return;
     }
@@ -469,7 +469,10 @@ class OneItem {
   bool check_logs() {
     if (counted_runs_ == 0) return true;
     for (const auto& [event, nodes] : logged_) {
-      if (nodes.size() > 1 || (nodes.size() == 1 && counted_runs_ < enough_to_log)) continue;
+      // Without faults, nothing makes another node the leader.
+      const bool is_one_enough = counted_runs_ < enough_to_log || item_.plan.nodes == 1 ||
+                                 (event == item_.leader_event && !injects_faults(item_));
+      if (nodes.size() > 1 || (nodes.size() == 1 && is_one_enough)) continue;
       const std::string seeds = counted(grade_.seeds, "seed");
       lose("events are missing", "", first_seed_.value_or(1), "");
       grade_.reason =
@@ -485,7 +488,8 @@ class OneItem {
           event);
       return false;
     }
-    if (logged_.empty() || untried_rule_.empty()) return true;
+    if (logged_.empty() || untried_rule_.empty() || misspells_required_event(item_, untried_rule_))
+      return true;
     lose("events are missing", "", first_seed_.value_or(1), "");
     grade_.reason = fmt::format("in {}, {}", counted(grade_.seeds, "seed"), untried_rule_);
     grade_.hint = "Events must have the fields that the lab specifies, spelled the same way.";
@@ -573,6 +577,8 @@ class OneItem {
          !check_messages() || !check_symptom(malformed_, "malformed responses") ||
          !check_symptom(stuck_locks_, "a lock is not freed") || !check_limits_of_script())) {
       is_lost_by_totals_ = grade_.status == ItemStatus::lost;
+      // One seed's run would show nothing wrong.
+      if (is_lost_by_totals_ && grade_.story.empty()) grade_.repeat_with = "--item " + item_.id;
       if (is_lost_by_totals_ && is_out_of_time_) leave_shortfall_open();
       return;
     }
@@ -619,6 +625,9 @@ class OneItem {
           telling == 0 ? fmt::format("none of {} runs was conclusive", grade_.seeds)
                        : fmt::format("only {} of {} runs were conclusive", telling, grade_.seeds));
       grade_.for_staff.back() += why_unknown_;
+      grade_.reason =
+          "not graded, so it has no points yet: too few runs had a verdict, and the course staff "
+          "will decide";
     }
   }
 

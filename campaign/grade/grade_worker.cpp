@@ -60,6 +60,10 @@ class OneWork {
     if (!in.missing_tool.empty()) return leave_ungraded(in.missing_tool);
     grade_.refusal = in.refusal;
     if (!in.staff_problem.empty()) return leave_to_staff(in.staff_problem);
+    if (const std::string why = why_command_is_wrong(lab_, in.refusal); !why.empty()) {
+      grade_.refusal.clear();
+      return leave_to_staff(why);
+    }
     if (!in.refusal.empty()) return refuse(in.refusal);
     if (in.has_threads) threaded_.emplace(lab_, folder);
     for (std::size_t i = 0; i < grade_.items.size(); ++i) {
@@ -225,6 +229,9 @@ class OneWork {
       grade = check_item(item, ready, usable_seeds(lab_.seeds), grading);
       grade.basis = basis;
       if (std::string why = why_leader_is_missed(lab_, item); !why.empty())
+        grade.for_staff.push_back(std::move(why));
+      if (std::string why = why_item_is_too_hard(item);
+          !why.empty() && grade.finding == too_few_answers)
         grade.for_staff.push_back(std::move(why));
       // There the kit logs the events, so advice on logging would mislead.
       if (is_mit_lab() && grade.finding == "events are missing") grade.hint = item.hint;

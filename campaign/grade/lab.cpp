@@ -532,6 +532,8 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
   }
   for (const TomlTable& item : root.list("item")) {
     lab.items.push_back(read_item(item, root, file, lab.tests.has_value()));
+    lab.items.back().requests = lab.requests;
+    lab.items.back().leader_event = lab.leader;
   }
   check_arguments(lab, root);
   check_needs(lab.items, root);

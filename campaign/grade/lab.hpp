@@ -62,8 +62,10 @@ struct LabItem {
   int succeeded = 0;                   // the minimum percentage that get one without an error
   int disk_kb = 0;                     // the maximum size of a node's files; 0: no limit
   int messages = 0;  // the maximum of messages between nodes per answered request; 0: no limit
-  std::vector<std::string> needs;  // ids of earlier items; losing one loses this item too
-  std::vector<std::string> logs;   // events that nodes must log to pass
+  std::vector<std::string> needs;     // ids of earlier items; losing one loses this item too
+  std::vector<std::string> logs;      // events that nodes must log to pass
+  std::vector<std::string> requests;  // the lab's
+  std::string leader_event;           // the lab's `leader`
   // The liveness checks that its plans declare and that no `recovers` item of the lab enforces.
   std::set<std::string> liveness_checks;
   std::string bug;                  // the planted bug that students' tests must find

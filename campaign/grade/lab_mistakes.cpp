@@ -10,6 +10,7 @@
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/faults/fault_injector.hpp"
+#include "nemesis/waits.hpp"
 
 namespace faultrig {
 namespace {
@@ -24,9 +25,34 @@ std::vector<std::string> faults_of_item(const LabItem& item) {
 
 }  // namespace
 
+bool injects_faults(const LabItem& item) { return !faults_of_item(item).empty(); }
+
 std::string why_item_tests_nothing(const LabItem& item) {
-  if (item.guarantee != Guarantee::durable || !faults_of_item(item).empty()) return "";
-  return "a `durable` item needs faults; add faults = [\"kill\"] to its [item.nemesis]";
+  const RunPlan& plan = item.plan;
+  const bool has_own_checks = plan.progress.count() > 0 || plan.convergence.count() > 0 ||
+                              !plan.rules.empty() || !plan.limits.empty() ||
+                              !plan.availability.empty() || has_waits(plan);
+  const bool needs_faults = item.guarantee == Guarantee::durable ||
+                            (item.guarantee == Guarantee::recovers && !has_own_checks);
+  if (!needs_faults || injects_faults(item)) return "";
+  return fmt::format("a `{}` item needs faults; add faults = [\"kill\"] to its [item.nemesis]",
+                     to_string(item.guarantee));
+}
+
+std::string why_item_is_too_hard(const LabItem& item) {
+  if (item.guarantee != Guarantee::works || item.plan.faults.empty() || !injects_faults(item))
+    return "";
+  return "this `works` item has faults, under which a correct program may miss its threshold; set "
+         "faults = [] in its [item.nemesis], or lower `answered`";
+}
+
+bool misspells_required_event(const LabItem& item, const std::string& untried_rule) {
+  constexpr std::string_view marker = "no node logged `";
+  const std::size_t at = untried_rule.find(marker);
+  if (at == std::string::npos) return false;
+  std::string event = untried_rule.substr(at + marker.size());
+  event = event.substr(0, event.find('`'));
+  return !strings::is_among(event, item.logs) && !nearest_word(event, item.logs).empty();
 }
 
 std::string why_leader_is_missed(const Lab& lab, const LabItem& item) {
@@ -37,20 +63,26 @@ std::string why_leader_is_missed(const Lab& lab, const LabItem& item) {
 }
 
 std::string why_command_is_wrong(const Lab& lab, const std::string& error) {
+  if (!strings::contains_any(error, {"No such file", "no such file", "Cannot find module"}))
+    return "";
   for (const LabProgram& program : lab.programs) {
+    const std::vector<std::string>& command =
+        program.build.empty() ? program.command : program.build;
     const auto names_file = [&](const std::string& word) {
-      return strings::contains(word, program.file);
+      return strings::contains(word, program.file) && !strings::contains(word, "{");
     };
-    if (!program.build.empty() || std::ranges::any_of(program.command, names_file)) continue;
-    const auto same_kind = std::ranges::find_if(program.command, [&](const std::string& word) {
+    if (std::ranges::any_of(command, names_file)) continue;
+    const auto is_missing_source = [&](const std::string& word) {
       const std::filesystem::path ending = std::filesystem::path(word).extension();
-      return !ending.empty() && ending == std::filesystem::path(program.file).extension();
-    });
-    const std::string word = same_kind != program.command.end()
-                                 ? *same_kind
-                                 : nearest_word(program.file, program.command);
+      return !ending.empty() && ending == std::filesystem::path(program.file).extension() &&
+             strings::contains(error, word);
+    };
+    const auto source = std::ranges::find_if(command, is_missing_source);
+    // A build's other words name what it makes, and a build tool finds the sources by itself.
+    const std::string word = source != command.end() ? *source
+                             : program.build.empty() ? nearest_word(program.file, command)
+                                                     : "";
     if (word.empty() || !strings::contains(error, word)) continue;
-    if (!strings::contains_any(error, {"No such file", "Cannot find module"})) continue;
     return fmt::format("the lab's command runs `{}`, but students hand in `{}`", word,
                        program.file);
   }

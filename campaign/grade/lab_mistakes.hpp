@@ -16,4 +16,13 @@ std::string why_leader_is_missed(const Lab& lab, const LabItem& item);
 // `error` is that of a program that did not start, and a command misspells the file to hand in.
 std::string why_command_is_wrong(const Lab& lab, const std::string& error);
 
+// Whether any of the item's plans has faults.
+bool injects_faults(const LabItem& item);
+
+// Returns a note for the staff if a `works` item has random faults, which it may have inherited.
+std::string why_item_is_too_hard(const LabItem& item);
+
+// Whether the rule never applied because its event is a misspelling of one in the item's `logs`.
+bool misspells_required_event(const LabItem& item, const std::string& untried_rule);
+
 }  // namespace faultrig

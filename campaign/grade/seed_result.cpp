@@ -13,6 +13,7 @@
 #include "experiment/findings.hpp"
 #include "experiment/stuck_locks.hpp"
 #include "harness/client.hpp"
+#include "harness/node/message.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "harness/run/service.hpp"
 #include "nemesis/waits.hpp"
@@ -54,10 +55,45 @@ std::string first_doubt(const JudgedRun& run) {
   return "";
 }
 
-// A `cas` or a withdrawal may be declined, but an unconditional update has no reason to be.
-bool is_unconditional(const Operation& operation, const std::string& workload) {
-  return workload == "counter" || workload == "set" || workload == "unique_ids" ||
-         (workload == "register" && operation.f == "write");
+bool has_error(const Operation& operation, ErrorCode code) {
+  return error_prefix(operation.error.value_or("")) == error_name(static_cast<std::int64_t>(code));
+}
+
+// A `cas` may be declined and a transaction aborted, but other requests have no reason to be. Only
+// the lab knows which errors the requests of a Lua workload may get.
+bool avoids_work(const Operation& operation, const std::string& workload) {
+  constexpr std::string_view unconditional[] = {"counter", "set", "unique_ids", "word_count",
+                                                "echo"};
+  if (operation.outcome == Outcome::ok) return false;
+  if (strings::is_among(workload, unconditional) || has_error(operation, ErrorCode::timeout))
+    return true;
+  if (workload == "register" && operation.f == "write") return true;
+  return (workload == "register" || workload == "lock" || workload == "kafka") &&
+         (has_error(operation, ErrorCode::abort) || has_error(operation, ErrorCode::txn_conflict));
+}
+
+// Returns why the lab is to blame if all requests have failed, or "".
+std::string why_lab_prevents_service(const JudgedRun& run, const LabItem& item) {
+  const auto operations = run.history.operations();
+  if (operations.empty() || !run.record.faults.empty()) return "";
+  const auto is_unsent = [](const Operation& one) {
+    return strings::contains(one.error.value_or(""), "not connected in time");
+  };
+  if (run.record.simulation && std::ranges::all_of(operations, is_unsent))
+    return "no client could connect within the lab's `timeout_ms`; raise it above the latency";
+  const auto is_not_in_lab = [&](const Operation& one) {
+    // This is how the kits decline a request without a handler.
+    const std::string_view text = *one.error;
+    return text.ends_with(" here") && std::ranges::none_of(item.requests, [&](const auto& request) {
+             return text.ends_with(fmt::format(" no {} here", request));
+           });
+  };
+  const bool has_other_requests = std::ranges::all_of(operations, [&](const Operation& one) {
+    return has_error(one, ErrorCode::not_supported) && is_not_in_lab(one);
+  });
+  if (item.requests.empty() || !has_other_requests) return "";
+  return fmt::format("the workload `{}` sends none of `lab.requests`: {}", run.record.plan.workload,
+                     printable(*operations.front().error));
 }
 
 bool is_malformed(const Operation& operation) {
@@ -71,8 +107,7 @@ void count_responses(const JudgedRun& run, SeedResult& result) {
     if (operation.outcome == Outcome::ok) ++counts.done;
     if (!is_answered(operation)) continue;
     const bool is_rejected =
-        is_malformed(operation) ||
-        (operation.outcome != Outcome::ok && is_unconditional(operation, run.record.plan.workload));
+        is_malformed(operation) || avoids_work(operation, run.record.plan.workload);
     ++(is_rejected ? counts.rejected : counts.answered);
     if (is_malformed(operation) && result.malformed_response.empty())
       result.malformed_response = fmt::format("`{}` got a {}", operation.f, *operation.error);
@@ -164,6 +199,7 @@ SeedResult seed_result_of(const JudgedRun& run, const LabItem& item) {
   look.is_unknown = look.failure.empty() && validity_without_crashes(run) == Validity::unknown;
   if (look.is_unknown) look.why_unknown = first_doubt(run);
   count_responses(run, look);
+  if (!look.ends.any) look.lab_mistake = why_lab_prevents_service(run, item);
   if (item.guarantee == Guarantee::works)
     look.stuck_lock = describe_stuck_lock(run.history.operations(), run.record);
   look.metrics = run.figures;

@@ -37,6 +37,7 @@ bool lacks_module(const std::string& output);
 // The names of failures other than a violation of the item's guarantee.
 inline constexpr const char* node_ended = "a node ended by itself";
 inline constexpr const char* too_slow = "too slow";
+inline constexpr const char* too_few_answers = "too few answers";
 inline constexpr const char* floods = "floods the network";
 inline constexpr const char* forks_endlessly = "starts processes without end";
 // The reasons shown for items that were not run.
@@ -62,6 +63,7 @@ struct SeedResult {
   bool may_be_host_load =
       false;  // it took too long or was killed, which a busy host can also cause
   bool is_unknown = false;
+  std::string lab_mistake;         // why no submission could have served a request; usually empty
   std::string why_unknown;         // the first reason that a check gave; may be empty
   std::string malformed_response;  // the error of the first such request; usually empty
   std::string stuck_lock;          // see describe_stuck_lock; set only for a `works` item

@@ -341,7 +341,9 @@ void build(const LabProgram& program, const Confinement& limits, const fs::path&
   const std::vector<std::string> all = build_of_all_files(program, limits.folder);
   if (tried.exit_code != 0 && tried.why_stopped.empty() && !all.empty()) {
     const ConfinedRun again = run_confined(limits, all, folder / "build-all.txt", control.limit);
-    if (again.exit_code == 0 && again.why_stopped.empty()) tried = again;
+    // What the first attempt found undefined may be in the other files.
+    const bool is_better = again.exit_code == 0 || strings::contains(tried.output, "undefined");
+    if (is_better && again.why_stopped.empty()) tried = again;
   }
   control.clean_up();
   give_to(0, limits.folder);
@@ -377,7 +379,11 @@ void add_kit(const std::string& kit, const fs::path& work) {
 }  // namespace
 
 void note_missing_module(const std::string& output, BuiltSubmission& in) {
-  in.staff_problem = "the submission needs a module that this host does not have. " + output;
+  const bool is_kit = strings::contains_any(output, {"named 'faultrig'", "module './faultrig"});
+  in.staff_problem =
+      (is_kit ? "the submission needs a kit that the lab's `program.kit` does not name. "
+              : "the submission needs a module that this host does not have. ") +
+      output;
   in.refusal = fmt::format(
       "Your work was not graded, because it needs a module that the grading host does not have. "
       "The course staff will decide.\n\n{}\n",

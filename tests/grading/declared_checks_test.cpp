@@ -61,6 +61,7 @@ TEST_F(SmallLab, does_not_count_malformed_responses_or_declined_additions) {
                                     "kind == 'read': return reply(value=None)"}) {
     submit("add read", "if body['msg_id'] % 3 == 0 and " + evasion + "\n" + counter_);
     expect_grade("0 of 10 points", "which does not count");
+    expect_grade("0 of 10 points", " . --item one\n");
   }
 }
 
@@ -118,6 +119,28 @@ TEST_F(SmallLab, applies_the_limits_of_a_script_to_all_seeds_and_names_its_error
   folder_.write("lab/wait.lua", strings::replace_all(script, "o.ended", "o.endde"));
   expect_grade("0 of 10 points, 10 not graded", "endde");
   expect_grade("0 of 10 points", "/lab . --item one --seed 1");
+}
+
+TEST_F(SmallLab, leaves_its_own_mistakes_to_the_staff) {
+  const std::string run = "workload = 'counter'\nnodes = 1", works = "guarantee = 'works'";
+  const std::string ungraded = "0 of 10 points, 10 not graded";
+  const std::string program = "file = 'node.py'\nkit = 'python'\ncommand = ['python3', ";
+  submit("add read", "node.log('issued', n=1)\n" + counter_);
+  write_lab(run, works + "\nlogs = ['issued']\ncheck.rules = 'isued: n never falls'");
+  expect_grade(ungraded, "no node logged `isued`");
+  write_lab(run + "\ntimeout_ms = 5\n[sim]\nlatency_min_us = 9000\nlatency_max_us = 9000", works);
+  expect_grade(ungraded, "`timeout_ms`");
+  write_lab(run, "guarantee = 'recovers'");
+  expect_grade(ungraded, "item needs faults");
+  write_lab(run, works, program + "'{manifest}/node.py']");
+  expect_grade(ungraded, "runs `{manifest}/node.py`");
+  write_lab(run, works, program + "'node.py']\nbuild = ['python3', '-m', 'py_compile', 'nod.py']");
+  expect_grade(ungraded, "runs `nod.py`");
+  write_lab("workload = 'echo'", works);
+  const std::string lab = read_file(folder_.path() / "lab/lab.toml");
+  folder_.write("lab/lab.toml",
+                strings::replace_all(lab, "seeds =", "requests = ['add'], seeds ="));
+  expect_grade(ungraded, "sends none of `lab.requests`");
 }
 
 TEST_F(SmallLab, grades_the_folder_of_a_class_as_its_submissions) {
