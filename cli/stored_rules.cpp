@@ -6,6 +6,8 @@
 #include <cstdio>
 #include <functional>
 #include <iterator>
+#include <map>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -63,13 +65,49 @@ Asked read_asked(const std::string& texts, const RunPlan& plan) {
   return asked;
 }
 
+// Replays the sizes in which a stored log grew, as a live run sees them.
+class StoredGrowth {
+ public:
+  explicit StoredGrowth(const StoredLog& log) {
+    for_each_log_line(log, 0,
+                      [&](std::string_view line, Time at) { bytes_[at] += line.size() + 1; });
+  }
+
+  void note_line(std::string_view line, Time at) {
+    constexpr Duration idle_look = std::chrono::milliseconds(150);
+    if (at != last_) {
+      if (last_ && at - *last_ > idle_look) buffering_.note_read(0, at);
+      buffering_.note_read(bytes_[at], at);
+      last_ = at;
+    }
+    buffering_.note_line(line.empty());
+  }
+  void note_event(const std::string& name) { buffering_.note_event(name); }
+
+  void report(const NodeName& node, Time end, RuleWatch& watch) {
+    buffering_.note_read(0, end);
+    if (buffering_.has_merged_lines()) watch.note_gap(node);
+    if (last_.value_or(Time{}) == Time{}) return;  // the run has not stored when its logs grew
+    for (const auto& [event, since] : buffering_.buffered_events())
+      watch.note_buffered(node, event, since);
+  }
+
+ private:
+  std::map<Time, std::size_t> bytes_;
+  std::optional<Time> last_;
+  LogBuffering buffering_;
+};
+
 // In order of time, and of one file in the order in which they stand there.
-std::vector<NodeEvent> events_in_logs(const fs::path& run, const Asked& asked, RuleWatch& watch) {
+std::vector<NodeEvent> events_in_logs(const fs::path& run, const RunRecord& record,
+                                      const Asked& asked, RuleWatch& watch) {
   const std::vector<std::string> names = events_of(asked.rules);
   const std::set<std::string> named(names.begin(), names.end());
   std::vector<NodeEvent> events;
   Time now{};
+  std::optional<StoredGrowth> growth;  // of the current log, unless it is a trace
   const auto keep = [&](const TraceEvent& event) {
+    if (growth) growth->note_event(event.event);
     if (named.contains(event.event)) {
       events.push_back({event.node, event.event, event.fields, now});
     }
@@ -80,10 +118,19 @@ std::vector<NodeEvent> events_in_logs(const fs::path& run, const Asked& asked, R
     watch.note_unread(node, event, now, why);
   });
   TraceContinuity continuity;
-  for (const StoredLog& log : logs_of_run(run)) {
+  const std::vector<StoredLog> logs = logs_of_run(run);
+  if (!record.simulation && std::ranges::none_of(logs, &StoredLog::is_trace))
+    watch.note_no_traces();
+  for (const StoredLog& log : logs) {
+    growth.reset();
+    if (!log.is_trace && !record.simulation) growth.emplace(log);
+    const auto take_line = [&](const std::string& line) {
+      if (growth) growth->note_line(line, now);
+      patterns.take_line(log.node, line);
+    };
     std::optional<std::string> last;  // it waits, since the last line of a log may be unfinished
     for_each_log_line(log, 0, [&](std::string_view line, Time at) {
-      if (last) patterns.take_line(log.node, *last);
+      if (last) take_line(*last);
       now = at;
       if (!log.is_trace) {
         last = line;
@@ -99,7 +146,8 @@ std::vector<NodeEvent> events_in_logs(const fs::path& run, const Asked& asked, R
     });
     if (!last) continue;
     std::uint64_t end = fs::file_size(log.file) - 1;
-    if (read_from(log.file, end).ends_with('\n')) patterns.take_line(log.node, *last);
+    if (read_from(log.file, end).ends_with('\n')) take_line(*last);
+    if (growth) growth->report(log.node, record.ended.value_or(now), watch);
   }
   std::ranges::stable_sort(events, {}, &NodeEvent::at);
   return events;
@@ -132,11 +180,13 @@ void each_line_of(const fs::path& file, const std::function<void(std::string_vie
   for (bool is_whole = true; !text.empty();) take(faultrig::take_line(text, is_whole));
 }
 
-void take_log(const fs::path& file, const TargetManifest& manifest, LogWatch& patterns,
+// Returns whether it is a trace: it has an event as JSON, or no line at all.
+bool take_log(const fs::path& file, const TargetManifest& manifest, LogWatch& patterns,
               RuleJudge& rule_checker, Time& line_number) {
   const NodeName node = node_of_log(file);
   line_number = {};
   TraceContinuity continuity;
+  bool has_event = false;
   each_line_of(file, [&](std::string_view line) {
     ++line_number;
     std::string storage;
@@ -153,7 +203,9 @@ void take_log(const fs::path& file, const TargetManifest& manifest, LogWatch& pa
     if (is_numbered && continuity.take(*event) == TraceContinuity::Place::gap)
       rule_checker.note_gap(node);
     rule_checker.take({node, event->event, event->fields, line_number});
+    has_event = true;
   });
+  return has_event || line_number == Time{};
 }
 
 }  // namespace
@@ -174,18 +226,28 @@ Verdict check_logs(const std::vector<std::string>& files, const std::string& rul
   });
   std::vector<std::string> sorted = files;  // functions in Lua see the order of the logs
   std::ranges::stable_sort(sorted, {}, node_of_log);
+  bool has_trace = false;
   for (const std::string& file : sorted) {
     if (!fs::is_regular_file(file)) {
       throw UsageError(fmt::format("--rules: there is no log {}", file),
                        "give a run folder, or one log file per node");
     }
-    take_log(file, asked.manifest, patterns, rule_checker, line_number);
+    has_trace = take_log(file, asked.manifest, patterns, rule_checker, line_number) || has_trace;
   }
   rule_checker.finish({});
   Verdict verdict;
   verdict.checker = checks::invariants;
   verdict.procedure = fmt::format("over {} logs", files.size());
   verdict.reasons = rule_checker.unchecked_rules();
+  const auto has_source = [&](const std::string& event) {
+    return has_trace || asked.manifest.events.contains(event);
+  };
+  for (const Rule& rule : asked.rules) {
+    if (rule.form != Rule::Form::never || std::ranges::all_of(rule.events, has_source)) continue;
+    verdict.reasons.push_back(fmt::format(
+        "rule `{}` was not checked: no manifest has a pattern for its event, and no log is a trace",
+        rule.name));
+  }
   verdict.validity = verdict.reasons.empty() ? Validity::valid : Validity::unknown;
   if (rule_checker.broken().empty()) return verdict;
   verdict.validity = Validity::invalid;
@@ -199,7 +261,7 @@ Verdict check_logs(const std::vector<std::string>& files, const std::string& rul
 void check_stored_rules(const fs::path& run, const std::string& rules, RunRecord& record) {
   const Asked asked = read_asked(rules, record.plan);
   RuleWatch watch(asked.manifest, record.plan, asked.rules, true);
-  std::vector<NodeEvent> events = events_in_logs(run, asked, watch);
+  std::vector<NodeEvent> events = events_in_logs(run, record, asked, watch);
   for (const NodeRecord& node : record.nodes) {
     if (record.plan.keep_last.count() > 0) watch.note_gap(node.name);  // traces lack old lines
   }
@@ -219,11 +281,18 @@ void check_stored_rules(const fs::path& run, const std::string& rules, RunRecord
     }
     watch.take(std::move(event));
   }
-  record.broken_invariants.clear();
+  const std::vector<BrokenInvariant> earlier = std::exchange(record.broken_invariants, {});
+  record.rules.reset();
+  record.status.reset();
+  record.terms_checked = 0;
   record.traces.reset();
   record.simulation.reset();
   watch.note_in(record);
   note_unread_trace_lines(run, events_of(asked.rules), record);
+  if (record.broken_invariants.empty() && !earlier.empty()) {
+    fmt::print(stderr, "warning: only the given rules are checked; the run itself broke {}\n",
+               visible_line(earlier.front().property));
+  }
 }
 
 }  // namespace faultrig

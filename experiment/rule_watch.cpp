@@ -269,7 +269,7 @@ void RuleWatch::note_ends(const RunRecord& record) {
 }
 
 void RuleWatch::note_missing_evidence(RunRecord& record) const {
-  if (driver_ == nullptr) return;  // stored logs may be traces
+  if (driver_ == nullptr && !lacks_traces_) return;
   if (are_logs_empty_ && !never_logged_.empty()) {
     record.warnings.push_back(fmt::format(
         "rule `{}` had nothing to check, since no node logged a line; faultrig reads only standard "

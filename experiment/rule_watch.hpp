@@ -74,6 +74,8 @@ class RuleWatch final : public RunObserver {
   }
   // Records that no node has logged anything.
   void note_empty_logs() { are_logs_empty_ = true; }
+  // Records that a stored run has no trace, so that only log patterns can give events.
+  void note_no_traces() { lacks_traces_ = true; }
   // Call this whenever a fault's record changes. A node that is replaced starts without its state.
   void note_fault(const FaultRecord& fault);
 
@@ -91,7 +93,7 @@ class RuleWatch final : public RunObserver {
 
   std::vector<std::string> never_logged_;    // the `never` rules that depend on [events] alone
   std::vector<std::string> without_source_;  // those whose events nothing could produce
-  bool are_logs_empty_ = false;
+  bool are_logs_empty_ = false, lacks_traces_ = false;
   std::vector<std::string> names_;    // the rules' names
   std::string warning_;               // about live rules that cannot be checked
   bool is_live_ = false;              // lines of traces are numbered, and may be missing

@@ -31,6 +31,7 @@
 #define PQflush FAULTRIG_LAZY(pq, PQflush)
 #define PQfreemem FAULTRIG_LAZY(pq, PQfreemem)
 #define PQfname FAULTRIG_LAZY(pq, PQfname)
+#define PQftable FAULTRIG_LAZY(pq, PQftable)
 #define PQftype FAULTRIG_LAZY(pq, PQftype)
 #define PQgetResult FAULTRIG_LAZY(pq, PQgetResult)
 #define PQgetisnull FAULTRIG_LAZY(pq, PQgetisnull)
@@ -285,7 +286,8 @@ class PostgresSession final : public SqlSession {
     }
     const std::string_view command = ::PQcmdStatus(const_cast<PGresult*>(&result));
     const std::string_view name = ::PQnfields(&result) > 0 ? ::PQfname(&result, 0) : "";
-    const bool is_auxiliary = name.starts_with("pg_") || name == "set_config";
+    const bool is_auxiliary = (name.starts_with("pg_") || name == "set_config") &&
+                              ::PQftable(&result, 0) == InvalidOid;  // a call, not a column
     // A COMMIT keeps the count of the statement before it, and a notification or a setting that
     // of a write.
     const bool has_no_count =

@@ -194,6 +194,7 @@ class SqlInvariantWatch final : public RunObserver {
     for (const SqlInvariant& invariant : manifest.invariants) {
       const Service& service = *find_service(manifest, invariant.service);
       const ClientMaker make = raw_service_client(service, run, invariant.place);
+      if (replica_names(service).size() > 1) partly_checked_.insert(replica_names(service).front());
       const SqlDialect dialect =
           protocol_of(service) == "mysql" ? SqlDialect::mysql : SqlDialect::postgres;
       const std::string code = code_of(invariant.sql, dialect);
@@ -233,6 +234,10 @@ class SqlInvariantWatch final : public RunObserver {
     RulesRecord& rules = record.rules ? *record.rules : record.rules.emplace();
     rules.queries = results_;
     rules.row_spans = row_spans_;
+    for (const NodeName& node : partly_checked_) {
+      record.warnings.push_back(
+          fmt::format("the invariants were checked on {}, and not on the other replicas", node));
+    }
     for (const Query& query : queries_) {
       rules.names.push_back(query.invariant.name);
       if (query.late_rejections > 0) {
@@ -676,6 +681,7 @@ class SqlInvariantWatch final : public RunObserver {
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_ =
       boost::asio::make_work_guard(loop_);
   std::deque<Query> queries_;
+  std::set<NodeName> partly_checked_;  // the first replica of each database that has several
   std::uint64_t results_ = 0;
   Duration settle_;
   Duration max_idle_time_;

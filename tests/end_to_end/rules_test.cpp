@@ -150,6 +150,7 @@ TEST(StoredRules, judge_logs_that_no_run_has_left) {
   expect_words(broken, "n1 at line 1, then n2");
   EXPECT_EQ(check({"n1.log"}, "./target.toml").exit_code, 0);
   EXPECT_EQ(check({"n1.log"}, "elected: one node").exit_code, 2) << "nothing says what to find";
+  EXPECT_EQ(check({"n1.log"}, "elected: never").exit_code, 2);
   EXPECT_EQ(check({"n3.log"}, "./target.toml").exit_code, 254);
   std::string utf16 = "\xFF\xFE";
   for (const char c : std::string_view("elected in term 3\r\n")) utf16 += {c, '\0'};
