@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <initializer_list>
 #include <ranges>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -72,10 +73,19 @@ bool avoids_work(const Operation& operation, const std::string& workload) {
          (has_error(operation, ErrorCode::abort) || has_error(operation, ErrorCode::txn_conflict));
 }
 
-// Returns why the lab is to blame if all requests have failed, or "".
+// Returns why the lab is to blame if no request has succeeded, even before the first fault, or "".
 std::string why_lab_prevents_service(const JudgedRun& run, const LabItem& item) {
-  const auto operations = run.history.operations();
-  if (operations.empty() || !run.record.faults.empty()) return "";
+  constexpr std::size_t min_requests = 3;
+  std::span<const Operation> operations = run.history.operations();
+  if (!run.record.faults.empty()) {
+    const auto later = std::ranges::find_if(operations, [&](const Operation& one) {
+      return one.complete_time.value_or(Time::max()) >= run.record.faults.front().started;
+    });
+    operations = {operations.begin(), later};
+  }
+  const auto is_ok = [](const Operation& one) { return one.outcome == Outcome::ok; };
+  if (operations.size() < min_requests || std::ranges::any_of(run.history.operations(), is_ok))
+    return "";
   const auto is_unsent = [](const Operation& one) {
     return strings::contains(one.error.value_or(""), "not connected in time");
   };

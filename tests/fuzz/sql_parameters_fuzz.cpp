@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <string_view>
 
+#include "live/clients/drain_progress.hpp"
 #include "live/clients/row_age.hpp"
 #include "live/clients/sql_parameters.hpp"
 #include "live/clients/sql_statements.hpp"
@@ -18,6 +19,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     AgingRows aging(std::string(sql), dialect);
     const faultrig::Value::List views = {faultrig::Value::list({"v", std::string(sql)})};
     aging.take_definitions(views);
+    const std::string count = unmerged_count_query(std::string(sql), dialect);
+    if (!count.empty() && !count.starts_with("SELECT count(*) ")) std::abort();
     try {
       if (bind_parameters(sql, {}, dialect, nullptr) != sql) std::abort();
     } catch (const std::invalid_argument&) {

@@ -136,7 +136,8 @@ TEST_F(SmallLab, leaves_its_own_mistakes_to_the_staff) {
   expect_grade(ungraded, "runs `{manifest}/node.py`");
   write_lab(run, works, program + "'node.py']\nbuild = ['python3', '-m', 'py_compile', 'nod.py']");
   expect_grade(ungraded, "runs `nod.py`");
-  write_lab("workload = 'echo'", works);
+  write_lab("workload = 'echo'",
+            "guarantee = 'safe'\nnemesis = { faults = ['kill'], first_ms = 500 }");
   const std::string lab = read_file(folder_.path() / "lab/lab.toml");
   folder_.write("lab/lab.toml",
                 strings::replace_all(lab, "seeds =", "requests = ['add'], seeds ="));
