@@ -5,6 +5,7 @@
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/bank.hpp"
 #include "checkers/invariants/transfers.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/run/operation_errors.hpp"
@@ -180,11 +181,18 @@ Completion BankCodec::reply(const Invocation& invocation, const Value& body) con
 
 WorkloadMaker read_bank_workload(const RunPlan& plan) {
   return [bank = read_bank_options(plan.workload_options),
+          is_simulated = traits_of(plan.backend).is_simulated,
           settings = read_workload_settings(plan, {"read", "transfer"})] {
     Workload workload;
     workload.model = "bank";
     workload.codec = std::make_unique<BankCodec>();
     workload.main = main_phase(settings, bank_load(bank));
+    // The check needs the first balances. A live run reads them while it checks the setup.
+    if (bank.checks_transfers && is_simulated && settings.script.empty()) {
+      workload.main =
+          phases({clients(until_ok(delay(between_final_reads, repeat(operation("read"))))),
+                  workload.main});
+    }
     if (bank.has_final_reads) {
       workload.final =
           clients(each_thread(until_ok(delay(between_final_reads, repeat(operation("read"))))));

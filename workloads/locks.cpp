@@ -1,7 +1,9 @@
 #include "workloads/locks.hpp"
 
+#include <map>
 #include <optional>
 #include <utility>
+#include <variant>
 
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/fencing.hpp"
@@ -89,6 +91,46 @@ class IdempotentReleases final : public ForwardingCodec {
   }
 };
 
+// An acquire may take effect after its timeout, and its retries are then declined for good. So a
+// client moves on to another lock if that happens before any client has got one.
+class MovingOn final : public Generator {
+ public:
+  explicit MovingOn(GeneratorPtr inner) : inner_(std::move(inner)) {}
+
+  Offer offer(const GeneratorContext& context) override {
+    Offer offered = inner_.offer(context);
+    if (auto* const acquire = std::get_if<OfferedOperation>(&offered)) {
+      const Client& client = clients_[acquire->worker];
+      acquire->key = Value(acquire->key.value().as_integer() + client.moves * locks_per_move);
+    }
+    return offered;
+  }
+  void take() override { inner_.take(); }
+  void update(const GeneratorContext& context, const GeneratorEvent& happened) override {
+    inner_.update(context, happened);
+    const Event& event = happened.event;
+    Client& client = clients_[happened.worker];
+    has_succeeded_ = has_succeeded_ || event.type == EventType::ok;
+    client.may_hold = client.may_hold || event.type == EventType::info;
+    if (client.may_hold && !has_succeeded_ && event.type == EventType::fail &&
+        is_lock_refusal(event.error.value_or(""))) {
+      client = {client.moves + 1, false};
+    }
+  }
+  std::unique_ptr<Generator> clone() const override { return std::make_unique<MovingOn>(*this); }
+
+ private:
+  static constexpr std::int64_t locks_per_move = 10'000;
+  struct Client {
+    std::int64_t moves = 0;
+    bool may_hold = false;
+  };
+
+  GeneratorPtr inner_;
+  std::map<WorkerId, Client> clients_;
+  bool has_succeeded_ = false;
+};
+
 // Everybody gets one that nobody has used yet, which is free whatever became of the others.
 GeneratorPtr fresh_locks(std::int64_t first, Duration timeout) {
   FinalPhase phase;
@@ -140,6 +182,7 @@ Completion LockCodec::reply(const Invocation& invocation, const Value& body) con
 WorkloadMaker read_lock_workload(const RunPlan& plan) {
   const DeclaredOptions options = options_of_workload("lock", plan.workload_options);
   return [locks = options.small_integer("locks"), is_idempotent = options.boolean("idempotent"),
+          is_own_system = plan.has_own_system(),
           resends_releases = !traits_of(plan.backend).is_deterministic,
           settings = read_workload_settings(plan, {"acquire", "release"})] {
     Workload workload;
@@ -150,6 +193,10 @@ WorkloadMaker read_lock_workload(const RunPlan& plan) {
     workload.main = main_phase(settings, std::make_unique<LockLoad>(locks, resends_releases));
     workload.final = fresh_locks(first_final_lock, settings.settle);
     workload.probe = fresh_locks(first_probed_lock, settings.settle);
+    if (is_own_system) {  // a bundled one's seeds must reproduce their runs
+      workload.final = std::make_unique<MovingOn>(std::move(workload.final));
+      workload.probe = std::make_unique<MovingOn>(std::move(workload.probe));
+    }
     workload.checkers.push_back(make_linearizability_checker(workload.model));
     workload.checkers.push_back(std::make_unique<ActivityChecker>(
         required_kinds(settings, {{"acquire", 1}, {"release", 1}})));

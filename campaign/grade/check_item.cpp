@@ -19,6 +19,7 @@
 #include "campaign/grade/time_limits.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/parallel.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/simulated_run.hpp"
 #include "nemesis/waits.hpp"
 #include "reports/page/story_card.hpp"
@@ -243,6 +244,8 @@ class OneItem {
     if (why_unknown_.empty() && !look.why_unknown.empty())
       why_unknown_ = fmt::format("; seed {}: {}", look.seed, printable(look.why_unknown, 400));
     if (look.is_unknown) malformed_.note(look.seed, look.malformed_response);
+    if (strings::contains(look.why_unknown, "every read shows the same balances"))
+      frozen_balances_.note(look.seed, "transfers were acknowledged, and every read is the same");
     stuck_locks_.note(look.seed, look.stuck_lock);
     note_scenario(look);
     if (look.is_unknown && !look.ends.first.empty()) {
@@ -575,7 +578,9 @@ class OneItem {
     if (grade_.seeds > 0 &&
         (!check_ends() || !check_answers() || !check_successes() || !check_logs() ||
          !check_messages() || !check_symptom(malformed_, "malformed responses") ||
-         !check_symptom(stuck_locks_, "a lock is not freed") || !check_limits_of_script())) {
+         !check_symptom(stuck_locks_, "a lock is not freed") ||
+         !check_symptom(frozen_balances_, "the balances never change") ||
+         !check_limits_of_script())) {
       is_lost_by_totals_ = grade_.status == ItemStatus::lost;
       // One seed's run would show nothing wrong.
       if (is_lost_by_totals_ && grade_.story.empty()) grade_.repeat_with = "--item " + item_.id;
@@ -648,8 +653,9 @@ class OneItem {
   std::optional<std::uint64_t> first_end_;   // the first seed of these
   std::optional<std::uint64_t> first_unknown_;
   std::string why_unknown_;  // "; seed 1: ..." for the first run that gave a reason
-  RecurringSymptom malformed_, stuck_locks_;  // the former in inconclusive runs only
-  ScriptMetrics metrics_;                     // of the counted runs
+  RecurringSymptom malformed_, frozen_balances_;  // in inconclusive runs
+  RecurringSymptom stuck_locks_;
+  ScriptMetrics metrics_;  // of the counted runs
   std::vector<ScriptMetricLimit> limits_;
   bool is_out_of_time_ = false;
   bool is_retrying_ = false;  // the given seeds are done

@@ -14,6 +14,7 @@
 #include "checkers/strings.hpp"
 #include "harness/archives.hpp"
 #include "harness/lazy_library.hpp"
+#include "harness/plan/toml_reader.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
@@ -220,10 +221,38 @@ bool is_no_part_of_lab(const fs::path& name) {
                      [](const fs::path& part) { return part.string().starts_with("."); });
 }
 
-void add_lab_files(ArchiveBuilder& zip, const Lab& lab, const std::string& where) {
+// The file with more solutions that solutions.toml includes, or an empty path.
+fs::path included_solutions(const Lab& lab) {
+  const fs::path file = fs::path(lab.folder) / "solutions.toml";
+  if (!fs::exists(file)) return {};
+  const std::string name = read_toml(read_file(file), file.string()).options.text("include", "");
+  return name.empty() ? fs::path() : file.parent_path() / name;
+}
+
+// The archive has only the lab's folder.
+void refuse_outer_scripts(const Lab& lab) {
+  const fs::path folder = fs::weakly_canonical(lab.folder);
+  for (const LabItem& item : lab.items) {
+    for (std::size_t i = 0; i < item.plan_count(); ++i) {
+      const fs::path script = item.plan_at(i).workload;
+      const fs::path inside = (folder / script).lexically_normal().lexically_relative(folder);
+      if (script.extension() != ".lua" || inside.empty() || *inside.begin() != "..") continue;
+      throw UsageError(fmt::format("the workload {} is outside the lab's folder", script.string()),
+                       "move it there, or name a symbolic link to it");
+    }
+  }
+}
+
+void add_lab_files(ArchiveBuilder& zip, const Lab& lab, const std::string& where,
+                   const fs::path& secret) {
+  refuse_outer_scripts(lab);
+  const fs::path solutions = included_solutions(lab);
   for (const auto& entry : fs::recursive_directory_iterator(lab.folder)) {
     const fs::path name = entry.path().lexically_relative(lab.folder);
-    if (entry.is_regular_file() && !is_no_part_of_lab(name)) {
+    std::error_code missing;
+    const bool is_private = fs::equivalent(entry.path(), secret, missing) ||
+                            fs::equivalent(entry.path(), solutions, missing);
+    if (entry.is_regular_file() && !is_no_part_of_lab(name) && !is_private) {
       zip.add_file(where + name.string(), read_file(entry.path()));
     }
   }
@@ -231,11 +260,11 @@ void add_lab_files(ArchiveBuilder& zip, const Lab& lab, const std::string& where
 
 }  // namespace
 
-std::string packed_for_gradescope(const Lab& lab) {
+std::string packed_for_gradescope(const Lab& lab, const std::string& secret) {
   ArchiveBuilder zip(ArchiveFormat::zip);
   zip.add_file("setup.sh", setup_script(lab), 0755);
   zip.add_file("run_autograder", gradescope_script, 0755);
-  add_lab_files(zip, lab, "lab/");
+  add_lab_files(zip, lab, "lab/", secret);
   if (const auto hidden = std::span(lab.seeds).subspan(lab.public_seeds); !hidden.empty()) {
     zip.add_file("lab/hidden.toml", fmt::format("seeds = [{}]\n", fmt::join(hidden, ", ")));
   }
@@ -246,9 +275,9 @@ std::string packed_for_gradescope(const Lab& lab) {
   return zip.finish();
 }
 
-std::string packed_for_students(const Lab& lab) {
+std::string packed_for_students(const Lab& lab, const std::string& secret) {
   ArchiveBuilder zip(ArchiveFormat::zip);
-  add_lab_files(zip, lab, lab.name + "/");
+  add_lab_files(zip, lab, lab.name + "/", secret);
   return zip.finish();
 }
 

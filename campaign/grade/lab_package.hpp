@@ -13,10 +13,11 @@
 
 namespace faultrig {
 
-// Returns the bytes of the autograder archive. Throws EnvironmentError if a file cannot be read.
-std::string packed_for_gradescope(const Lab& lab);
+// Returns the bytes of the autograder archive, without the file `secret`. Throws EnvironmentError
+// if a file cannot be read.
+std::string packed_for_gradescope(const Lab& lab, const std::string& secret = "");
 // Returns the bytes of the students' archive, which has no hidden seeds, solutions or grader.
-std::string packed_for_students(const Lab& lab);
+std::string packed_for_students(const Lab& lab, const std::string& secret = "");
 
 // A form of submission that the lab accepts but Gradescope cannot grade, because faultrig knows no
 // package for the `program` that builds or runs it, and the lab lists no packages.

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <initializer_list>
 #include <ranges>
-#include <span>
 #include <string_view>
 #include <vector>
 
@@ -73,37 +72,29 @@ bool avoids_work(const Operation& operation, const std::string& workload) {
          (has_error(operation, ErrorCode::abort) || has_error(operation, ErrorCode::txn_conflict));
 }
 
-// Returns why the lab is to blame if no request has succeeded, even before the first fault, or "".
+// Returns why no submission could have served the run's requests, or "".
 std::string why_lab_prevents_service(const JudgedRun& run, const LabItem& item) {
-  constexpr std::size_t min_requests = 3;
-  std::span<const Operation> operations = run.history.operations();
-  if (!run.record.faults.empty()) {
-    const auto later = std::ranges::find_if(operations, [&](const Operation& one) {
-      return one.complete_time.value_or(Time::max()) >= run.record.faults.front().started;
-    });
-    operations = {operations.begin(), later};
-  }
-  const auto is_ok = [](const Operation& one) { return one.outcome == Outcome::ok; };
-  if (operations.size() < min_requests || std::ranges::any_of(run.history.operations(), is_ok))
-    return "";
-  const auto is_unsent = [](const Operation& one) {
-    return strings::contains(one.error.value_or(""), "not connected in time");
-  };
-  if (run.record.simulation && std::ranges::all_of(operations, is_unsent))
-    return "no client could connect within the lab's `timeout_ms`; raise it above the latency";
-  const auto is_not_in_lab = [&](const Operation& one) {
+  constexpr int min_requests = 3;
+  const auto& faults = run.record.faults;
+  int before_faults = 0, unsent = 0;
+  bool has_success = false;
+  for (const Operation& one : run.history.operations()) {
+    const std::string error = one.error.value_or("");
     // This is how the kits decline a request without a handler.
-    const std::string_view text = *one.error;
-    return text.ends_with(" here") && std::ranges::none_of(item.requests, [&](const auto& request) {
-             return text.ends_with(fmt::format(" no {} here", request));
-           });
-  };
-  const bool has_other_requests = std::ranges::all_of(operations, [&](const Operation& one) {
-    return has_error(one, ErrorCode::not_supported) && is_not_in_lab(one);
-  });
-  if (item.requests.empty() || !has_other_requests) return "";
-  return fmt::format("the workload `{}` sends none of `lab.requests`: {}", run.record.plan.workload,
-                     printable(*operations.front().error));
+    if (has_error(one, ErrorCode::not_supported) && error.ends_with(" no " + one.f + " here") &&
+        !item.requests.empty() && !strings::is_among(one.f, item.requests)) {
+      return fmt::format("the workload `{}` sends `{}`, which is not among `lab.requests`",
+                         run.record.plan.workload, printable(one.f));
+    }
+    has_success = has_success || one.outcome == Outcome::ok;
+    if (!faults.empty() && one.complete_time.value_or(Time::max()) >= faults.front().started)
+      continue;
+    ++before_faults;
+    if (strings::contains(error, "not connected in time")) ++unsent;
+  }
+  if (!run.record.simulation || has_success || unsent < min_requests || 2 * unsent < before_faults)
+    return "";
+  return "clients could not connect within the lab's `timeout_ms`; raise it above the latency";
 }
 
 bool is_malformed(const Operation& operation) {

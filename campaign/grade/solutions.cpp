@@ -128,8 +128,9 @@ std::vector<std::string> lab_defects(const std::vector<LabSolution>& solutions,
       // A mistake may keep another item's scenario from occurring.
       if (!solution.loses.empty() && !is_meant) continue;
       if (item.status == ItemStatus::ungraded || item.status == ItemStatus::waiting) {
-        faults.push_back(fmt::format("item `{}` could not be graded for `{}`: {}", item.id,
-                                     solution.name, fmt::join(item.for_staff, "; ")));
+        faults.push_back(fmt::format(
+            "item `{}` could not be graded for `{}`: {}", item.id, solution.name,
+            fmt::join(item.for_staff.empty() ? grades.at(i).for_staff : item.for_staff, "; ")));
       } else if (item.status == ItemStatus::lost && solution.loses.empty()) {
         faults.push_back(fmt::format("item `{}` fails `{}`, which is a correct solution: {}",
                                      item.id, solution.name, item.reason));

@@ -235,8 +235,8 @@ ExitCode lab_package_command(const LabFlags& flags) {
   Lab lab = find_lab(flags.lab);
   derive_hidden_seeds(lab, flags.secret);
   if (!flags.for_students) warn_of_public_seeds(lab);
-  const std::string content =
-      flags.for_students ? packed_for_students(lab) : packed_for_gradescope(lab);
+  const std::string content = flags.for_students ? packed_for_students(lab, flags.secret)
+                                                 : packed_for_gradescope(lab, flags.secret);
   const std::string default_name = lab.name + (flags.for_students ? "-for-students.zip" : ".zip");
   const std::string file = flags.output.empty() ? default_name : flags.output;
   write_file(file, content);

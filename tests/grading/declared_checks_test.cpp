@@ -80,6 +80,46 @@ TEST_F(SmallLab, fails_a_lock_that_is_never_freed) {
   expect_grade("0 of 10 points", "lock is not freed in 3 of 3 seeds");
 }
 
+TEST_F(SmallLab, accepts_a_final_acquire_that_takes_effect_after_its_timeout) {
+  write_lab("workload = 'lock'\nnodes = 1\ntimeout_ms = 300\nsettle_ms = 2000",
+            "guarantee = 'recovers'\nnemesis = { faults = ['pause'], first_ms = 300 }");
+  const auto lock_that = [](const std::string& final_acquire) {
+    return "key, state['token'] = body['key'], state.get('token', 0) + 1\n"
+           "if state.get(key) != (None if kind == 'acquire' else body['owner']):\n"
+           "  return reply(type='error', code=22)\n"
+           "if key > 999: " +
+           final_acquire +
+           "\n"
+           "state[key] = body['owner'] if kind == 'acquire' else None\n"
+           "node.timer(1 if 1e6 <= key < 1e6 + 9 else 0.001, lambda token=state['token']: "
+           "reply(token=token))";
+  };
+  submit("acquire release", lock_that("pass"));
+  expect_grade("10 of 10 points");
+  submit("acquire release", lock_that("return"));
+  expect_grade("0 of 10 points, 1 item invalid");
+}
+
+TEST_F(SmallLab, is_packaged_without_secrets_and_only_if_it_is_whole) {
+  write_lab("workload = 'counter'", "guarantee = 'works'");
+  folder_.write("lab/key.txt", "a long secret that nobody could ever guess, 0123456789abcdef");
+  folder_.write("lab/hidden.toml", "seeds = [77]");
+  folder_.write("lab/solutions.toml", "include = 'wrong.toml'");
+  folder_.write("lab/wrong.toml", "");
+  const auto package = [this] {
+    return end_to_end::faultrig(
+        {"lab", "package", "./lab", "--for-students", "--secret", "lab/key.txt"}, folder_.path());
+  };
+  ASSERT_EQ(package().exit_code, 0);
+  const std::string zip = read_file(folder_.path() / "small-for-students.zip");
+  EXPECT_TRUE(strings::contains(zip, "small/lab.toml"));
+  EXPECT_FALSE(strings::contains_any(zip, {"key.txt", "wrong.toml"}));
+  folder_.write("far.lua",
+                "function request() return {type = 'a'} end function check_history() end");
+  write_lab("workload = '../far.lua'", "guarantee = 'works'");
+  EXPECT_TRUE(strings::contains(package().output, "outside the lab's folder"));
+}
+
 TEST_F(SmallLab, enforces_limits_and_rules_of_a_recovers_item) {
   const std::string run = "workload = 'counter'\nnodes = 1";
   write_lab(run, "guarantee = 'recovers'\ncheck.limits = 'p99 < 100ms'");
@@ -141,7 +181,7 @@ TEST_F(SmallLab, leaves_its_own_mistakes_to_the_staff) {
   const std::string lab = read_file(folder_.path() / "lab/lab.toml");
   folder_.write("lab/lab.toml",
                 strings::replace_all(lab, "seeds =", "requests = ['add'], seeds ="));
-  expect_grade(ungraded, "sends none of `lab.requests`");
+  expect_grade(ungraded, "sends `echo`, which is not among `lab.requests`");
 }
 
 TEST_F(SmallLab, grades_the_folder_of_a_class_as_its_submissions) {
