@@ -372,7 +372,7 @@ ExitCode check_one(CheckCase& loaded, const CheckFlags& flags, CheckProgress& pr
     fmt::print("{}", story(report));
     const bool judges_a_model =
         loaded.checker.empty() && loaded.run_folder.empty() && !loaded.isolation;
-    const bool may_advise = judges_a_model && flags.model.empty();
+    const bool may_advise = judges_a_model && flags.model.empty() && flags.rules.empty();
     const std::string advice = may_advise ? advice_on_model(loaded.read.history, loaded.model) : "";
     if (!advice.empty()) fmt::print("\n  {}\n", advice);
   }

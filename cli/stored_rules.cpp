@@ -261,6 +261,7 @@ Verdict check_logs(const std::vector<std::string>& files, const std::string& rul
 void check_stored_rules(const fs::path& run, const std::string& rules, RunRecord& record) {
   const Asked asked = read_asked(rules, record.plan);
   RuleWatch watch(asked.manifest, record.plan, asked.rules, true);
+  if (record.ended && !record.simulation) watch.note_shutdown(*record.ended);
   std::vector<NodeEvent> events = events_in_logs(run, record, asked, watch);
   for (const NodeRecord& node : record.nodes) {
     if (record.plan.keep_last.count() > 0) watch.note_gap(node.name);  // traces lack old lines

@@ -352,6 +352,7 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
 
   // Read the rest of the logs, and add what the observers have found to the record.
   if (log_clock) log_clock->record_sizes(context.driver.now());
+  if (record.ended && !logs.has_fallen_behind()) rules.note_shutdown(*record.ended);
   logs.read_to_end();
   if (logs.has_fallen_behind()) rules.note_delay();
   if (logs.are_logs_empty()) rules.note_empty_logs();

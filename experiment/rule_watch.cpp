@@ -83,6 +83,16 @@ RuleJudge::Context hearing_of(const TargetManifest& manifest, const RunPlan& pla
   return hearing;
 }
 
+// The events that no rule but a `never` rule refers to.
+std::set<std::string> only_forbidden_events(const std::vector<Rule>& rules) {
+  std::vector<Rule> others = rules;
+  std::erase_if(others, [](const Rule& rule) { return rule.form == Rule::Form::never; });
+  const std::vector<std::string> all = events_of(rules);
+  std::set<std::string> events(all.begin(), all.end());
+  for (const std::string& event : events_of(others)) events.erase(event);
+  return events;
+}
+
 // Any other rule is unknown if it matches nothing, but `never` would pass.
 void refuse_misspelled_events(const TargetManifest& manifest, const std::vector<Rule>& rules) {
   const std::vector<std::string> used = events_of(rules);
@@ -169,6 +179,8 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
     names_.push_back(rule.name);
     longest_wait_ = std::max(longest_wait_, rule.within);
     counts_from_healing_ = counts_from_healing_ || rule.counts_from_healing;
+    has_fixed_deadline_ =
+        has_fixed_deadline_ || (rule.form == Rule::Form::then && !rule.counts_from_healing);
     if (rule.form != Rule::Form::never || !is_live) continue;
     const auto is_logged = [&](const std::string& event) {
       return manifest.events.contains(event);
@@ -183,12 +195,15 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
     const std::string why = is_live ? why_skipped(text, manifest) : "";
     if (!why.empty()) warning_ = fmt::format("the rules in {} were not checked: {}", text, why);
   }
+  if (plan.nodes > 1 || manifest.services.size() > 1)
+    forbidden_events_ = only_forbidden_events(rules);
   asks_for_healing_ = std::ranges::count(events_of(rules), healed_event) > 0;
   // A newcomer is outside from the start on.
   if (manifest.membership.is_given()) checker_.note_absent("the newcomer");
 }
 
 RunHooks RuleWatch::attach(RunParts& parts) {
+  constexpr Duration max_wait_for_follow_ups = std::chrono::minutes(10);
   if (names_.empty()) return {};
   driver_ = &parts.driver;
   RunHooks hooks{.on_trace = true,
@@ -198,6 +213,8 @@ RunHooks RuleWatch::attach(RunParts& parts) {
   const Duration needed = longest_wait_ + (is_live_ ? 2 * play : play);
   if (asks_for_healing_) hooks.min_rest = needed;
   if (asks_for_healing_ || counts_from_healing_) hooks.settle_timeout = needed;
+  if (is_live_ && has_fixed_deadline_ && !asks_for_healing_ && !counts_from_healing_)
+    hooks.settle_timeout = std::min<Duration>(needed, max_wait_for_follow_ups);
   return hooks;
 }
 
@@ -215,7 +232,10 @@ Stop RuleWatch::has_seen_enough() {
   return fmt::format("rule `{}` is broken", broken.front().rule);
 }
 
-bool RuleWatch::has_settled(Duration) { return !checker_.awaits_answers(); }
+bool RuleWatch::has_settled(Duration waited) {
+  const Time now = driver_->now();
+  return !checker_.awaits_answers() && !(is_live_ && checker_.has_open_deadline(now - waited, now));
+}
 
 void RuleWatch::note_fault(const FaultRecord& fault) {
   if (fault.family != to_string(FaultFamily::membership)) return;
@@ -232,6 +252,7 @@ void RuleWatch::on_trace(const TraceEvent& event) {
 }
 
 void RuleWatch::take(NodeEvent event) {
+  if (shutdown_ && event.at >= *shutdown_ && forbidden_events_.contains(event.name)) return;
   if (!is_healing_) return checker_.take(event);
   waiting_.push_back(std::move(event));
 }
@@ -251,7 +272,8 @@ void RuleWatch::note_gaps(const RunRecord& record) {
   }
   for (const FaultRecord& fault : record.faults) {
     const FaultDescription* known = find_fault(fault.kind);
-    if (known == nullptr) continue;
+    // A pause loses no lines, but no node can keep a deadline during one.
+    if (known == nullptr || (known->family == FaultFamily::pause && !has_fixed_deadline_)) continue;
     const bool has_killed = known->subject == FaultSubject::crash_points && fault.took_effect;
     if (known->subject != FaultSubject::processes && !has_killed) continue;
     for (const NodeName& node : fault.targets) checker_.note_gap(node);
@@ -262,7 +284,10 @@ void RuleWatch::note_gaps(const RunRecord& record) {
 // something.
 void RuleWatch::note_ends(const RunRecord& record) {
   for (const NodeRecord& node : record.nodes) {
-    if (!node.deaths.empty()) checker_.note_end(node.name);
+    const bool was_restarted = is_live_ && !node.deaths.empty() && node.down_at_end.empty();
+    if (was_restarted && has_fixed_deadline_) checker_.note_gap(node.name);
+    if (!node.deaths.empty() && !(was_restarted && has_fixed_deadline_))
+      checker_.note_end(node.name);
     if (record.environment_error) checker_.note_gap(node.name);
   }
   if (record.healed) checker_.note_healed(*record.healed);

@@ -2,6 +2,8 @@
 // (checkers/rules/rule.hpp), on every backend. A violated rule is recorded as a broken invariant.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -72,6 +74,9 @@ class RuleWatch final : public RunObserver {
   void note_buffered(const std::string& node, const std::string& event, Time since) {
     checker_.note_buffered(node, event, since);
   }
+  // Records when the nodes were stopped. One that outlives another may complain about that, so what
+  // they log from then on breaks no `never` rule.
+  void note_shutdown(Time at) { shutdown_ = at; }
   // Records that no node has logged anything.
   void note_empty_logs() { are_logs_empty_ = true; }
   // Records that a stored run has no trace, so that only log patterns can give events.
@@ -100,11 +105,14 @@ class RuleWatch final : public RunObserver {
   bool reads_logs_ = false;           // some events come from logs, whose lines are not numbered
   bool asks_for_healing_ = false;     // a rule refers to `healed_event`
   bool counts_from_healing_ = false;  // a rule's deadline counts from healing
-  bool keeps_data_ = false;           // a node keeps its data when it rejoins
-  bool ends_run_ = false;             // the first violation ends the main phase
-  Duration longest_wait_{};           // the longest deadline of any rule
-  Duration keep_last_{};              // for how long a long run keeps events; 0 means forever
-  Time forgotten_{};                  // earlier events have been discarded
+  bool has_fixed_deadline_ = false;   // another `then` rule's does not
+  std::set<std::string> forbidden_events_;  // ignored after `shutdown_`; empty for a single node
+  std::optional<Time> shutdown_;
+  bool keeps_data_ = false;  // a node keeps its data when it rejoins
+  bool ends_run_ = false;    // the first violation ends the main phase
+  Duration longest_wait_{};  // the longest deadline of any rule
+  Duration keep_last_{};     // for how long a long run keeps events; 0 means forever
+  Time forgotten_{};         // earlier events have been discarded
   // The time of `healed_event` is known only at the end, so events are buffered once healing
   // begins.
   bool is_healing_ = false;

@@ -676,6 +676,17 @@ bool RuleJudge::awaits_answers() const {
   });
 }
 
+bool RuleJudge::has_open_deadline(Time asked_by, Time now) const {
+  return std::ranges::any_of(rules_, [&](const RuleState& followed) {
+    if (followed.rule.counts_from_healing || followed.is_broken) return false;
+    const Time earliest = now - followed.rule.within - context_.max_delay;
+    return std::ranges::any_of(followed.exchanges, [&](const auto& entry) {
+      const auto open = entry.second.questions.lower_bound(earliest);
+      return open != entry.second.questions.end() && open->first <= asked_by;
+    });
+  });
+}
+
 void RuleJudge::check_deadlines(RuleState& followed, Time end) {
   const Rule& rule = followed.rule;
   const PendingEvent* overdue = nullptr;  // the earliest

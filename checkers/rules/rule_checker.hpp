@@ -86,6 +86,9 @@ class RuleJudge {
   void forget_before(Time time);
   // Returns whether a `then ... of healing` rule is still waiting for its follow-up event.
   bool awaits_answers() const;
+  // Whether any other `then` rule has a trigger from `asked_by` or earlier that has no follow-up,
+  // and whose deadline has not passed.
+  bool has_open_deadline(Time asked_by, Time now) const;
   // Ends the stream of events, and runs the checks that were deferred.
   void finish(Time end);
 

@@ -138,7 +138,9 @@ std::string make_past_query(const std::string& sql, SqlDialect dialect) {
   std::vector<std::string_view> tokens = sql_tokens(sql, dialect);
   std::erase(tokens, " ");
   const auto is_max = [](std::string_view token) { return strings::lower_case(token) == "max"; };
-  if (!reads_clock(tokens) || std::ranges::any_of(tokens, is_max)) return "";
+  const auto from = std::ranges::find_if(
+      tokens, [](std::string_view token) { return strings::lower_case(token) == "from"; });
+  if (!reads_clock(tokens) || std::any_of(from, tokens.end(), is_max)) return "";
   constexpr std::string_view arithmetic[] = {
       "+",        "-",        "age",     "date_sub", "date_subtract", "date_add", "adddate",
       "datediff", "timediff", "subdate", "subtime",  "timestampdiff", "addtime",  "timestampadd"};
@@ -248,6 +250,7 @@ void AgingRows::take_distant_rows(const Value::List& rows) {
 
 void AgingRows::restart() {
   last_forecast_.reset();
+  min_near_rows_.reset();
   longest_need_ = {};
   wait_until_ = {};
 }
@@ -293,6 +296,10 @@ void AgingRows::take_forecast(const Value::List* rows, Elapsed now) {
     longest_need_ = forecast->wait;
     wait_until_ = std::min<Elapsed>(now + longest_need_, max_wait);
   }
+  // But while rows leave, the work that takes them may have made the others young again.
+  if (near_rows_ < min_near_rows_.value_or(near_rows_))
+    wait_until_ = std::min<Elapsed>(now + longest_need_, max_wait);
+  min_near_rows_ = std::min(near_rows_, min_near_rows_.value_or(near_rows_));
 }
 
 bool AgingRows::is_waiting(Elapsed now) const {

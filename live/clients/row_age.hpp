@@ -76,6 +76,7 @@ class AgingRows {
   std::optional<Elapsed> last_forecast_;
   std::chrono::seconds longest_need_{};  // the most that any forecast has asked for
   Elapsed wait_until_{};
+  std::optional<std::int64_t> min_near_rows_;
   bool has_upcoming_rows_ = false;
   std::int64_t initial_distant_rows_ = 0, distant_rows_ = 0, near_rows_ = 0;
   std::int64_t initial_past_rows_ = 0, expired_rows_ = 0;

@@ -70,6 +70,14 @@ TEST(RowAge, a_heartbeat_is_waited_for_once_but_a_younger_row_extends_the_wait) 
   EXPECT_TRUE(rows.is_waiting(29s));
 }
 
+TEST(RowAge, the_wait_starts_again_while_rows_leave) {
+  AgingRows rows = with_definitions(overdue);
+  take(rows, forecast(3, 70, 70), 0s);
+  take(rows, forecast(3, 7, 7), 9s);
+  EXPECT_TRUE(rows.is_waiting(28s));
+  EXPECT_FALSE(rows.is_waiting(29s));
+}
+
 TEST(RowAge, only_the_distant_rows_of_the_run_count) {
   AgingRows rows = with_definitions(overdue);
   rows.take_initial_forecast(forecast(0, 0, 3));
@@ -103,6 +111,9 @@ TEST(RowAge, each_spelling_of_an_age_is_looked_at_in_the_past) {
         "extract(epoch from now()) - at < 9", "age(now(), at) < '9 s'"}) {
     EXPECT_TRUE(has_age(age)) << age;
   }
+  EXPECT_NE(AgingRows("SELECT max(n) FROM t WHERE at > now() - 9 GROUP BY k", SqlDialect::mysql)
+                .past_query(),
+            "");
   for (const char* other : {"lease_end > now()", "lease_end > now() + interval 9 second",
                             "lease_end > date_add(now(), interval 9 second)", "n + 1 > 2",
                             "now() < started() + interval 9 second",
