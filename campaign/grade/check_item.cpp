@@ -265,7 +265,7 @@ class OneItem {
     messages_ += look.messages;
     add_answers(look, answers_);
     merge_script_metrics(look.metrics, metrics_);
-    limits_ = look.limits;
+    if (!look.limits.empty()) limits_ = look.limits;
     first_seed_ = first_seed_.value_or(look.seed);
     // Variants may be the only runs that count, and the first ones need not suit the program.
     if (is_retrying_ && !item_.slow_plans.empty()) return;

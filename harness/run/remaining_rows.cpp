@@ -3,7 +3,6 @@
 #include <charconv>
 #include <string_view>
 
-#include "checkers/invariants/applications.hpp"
 #include "checkers/strings.hpp"
 
 namespace faultrig {
@@ -17,7 +16,7 @@ bool states_within(const RunPlan& plan) {
   const Options& options = plan.workload_options;
   return options.has("within_ms") &&
          (!is_within_idle_time(plan) ||
-          options.milliseconds("within_ms", {}, {}, std::chrono::hours(24)) != max_redelivery_time);
+          options.milliseconds("within_ms", {}, {}, std::chrono::hours(24)) != default_idle_time);
 }
 
 std::size_t remaining_rows(const BrokenInvariant& broken) {

@@ -8,6 +8,9 @@
 
 namespace faultrig {
 
+// An eventual invariant may wait for a lease of a minute to expire, and for a backlog to drain.
+// This is also the default `within_ms` of an application.
+inline constexpr Duration default_idle_time = std::chrono::seconds(75);
 // After faults, a queue may look for expired leases only once a minute, and then retry later.
 inline constexpr Duration max_interrupted_job_wait = std::chrono::minutes(3);
 

@@ -33,8 +33,6 @@ constexpr std::chrono::milliseconds invariant_interval{500}, invariant_timeout{5
 constexpr int max_rejections = 4;
 // Nobody waits for a worker to start, so its tables may come later still.
 constexpr int max_rejections_with_worker = 20;
-// An eventual invariant may wait for a lease of a minute to expire, and for a backlog to drain.
-constexpr Duration default_idle_time = std::chrono::seconds(75);
 constexpr Duration column_sums_interval = std::chrono::seconds(5);
 constexpr Duration max_drain_time = std::chrono::minutes(10);
 

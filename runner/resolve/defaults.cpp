@@ -10,7 +10,6 @@
 #include <optional>
 #include <utility>
 
-#include "checkers/invariants/applications.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/promises.hpp"
@@ -19,6 +18,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "harness/run/remaining_rows.hpp"
 #include "harness/run/setup_check.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/clients/http_template.hpp"
@@ -269,7 +269,7 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   if (is_application(manifest) || may_defer) {
     // A --settle below its default shortens the wait, and no other does.
     const bool is_shortened = plan.is_given(&RunPlan::settle) && plan.settle < RunPlan().settle;
-    within = is_shortened ? plan.settle : std::max<Duration>(plan.settle, max_redelivery_time);
+    within = is_shortened ? plan.settle : std::max<Duration>(plan.settle, default_idle_time);
   }
   // A set and a bank wait for convergence by themselves.
   if (is_users_system && is_queue) within = std::max<Duration>(within, plan.convergence);

@@ -126,11 +126,13 @@ TEST_F(ComposeWorkers, one_without_depends_on_may_die_in_an_outage) {
 
 TEST_F(ComposeWorkers, one_that_is_not_started_is_named_unless_it_is_left_out) {
   const std::string worker = "  worker: {<<: *shop, command: batch, deploy: {replicas: 0}}\n";
-  const Result forgotten = run_shop(worker);
+  // The list may happen to stop at a usual page size, which would be the first explanation.
+  const std::vector<std::string> flags = {"--faults", "none", "--set", "workload.whole_reads=true"};
+  const Result forgotten = run_shop(worker, flags);
   EXPECT_EQ(forgotten.exit_code, 2) << forgotten.output;
   EXPECT_TRUE(says(forgotten.output, "The compose file does not start worker"));
 
-  const Result left_out = run_shop(worker, {"--faults", "none"}, "leave_out: [worker]");
+  const Result left_out = run_shop(worker, flags, "leave_out: [worker]");
   EXPECT_EQ(left_out.exit_code, 1) << left_out.output;
   EXPECT_TRUE(says(left_out.output, "Lost: request"));
 }

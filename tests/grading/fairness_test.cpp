@@ -109,7 +109,9 @@ TEST_F(Fairness, a_missing_module_is_blank_until_the_staff_decide) {
   EXPECT_TRUE(strings::contains(open.output, "not_on_this_host")) << open.output;
   EXPECT_TRUE(strings::contains(open.output, "grades/echoes.decisions.toml")) << open.output;
   EXPECT_TRUE(has_row("ana,,10,,"));
-  EXPECT_TRUE(strings::contains(result_file("grades.csv"), "faultrig grade echoes . --item echo"));
+  const std::string command =
+      "faultrig grade " + (folder_.path() / "lab").string() + " . --item echo";
+  EXPECT_TRUE(strings::contains(result_file("grades.csv"), command));
 
   decide("submission = 'ana'\nitem = 'echo'\npoints = 7\nreason = 'we read it'");
   for (const std::vector<std::string>& flags : {std::vector<std::string>{}, {"--rerun"}}) {
