@@ -207,7 +207,7 @@ RunHooks RuleWatch::attach(RunParts& parts) {
   if (names_.empty()) return {};
   driver_ = &parts.driver;
   RunHooks hooks{.on_trace = true,
-                 .on_progress = asks_for_healing_ || keep_last_ > Duration{},
+                 .on_progress = asks_for_healing_ || keep_last_ > Duration{} || watches_stalls(),
                  .has_seen_enough = ends_run_};
   // Events that a rule requires after healing get their time before the nodes are stopped.
   const Duration needed = longest_wait_ + (is_live_ ? 2 * play : play);
@@ -219,6 +219,9 @@ RunHooks RuleWatch::attach(RunParts& parts) {
 }
 
 void RuleWatch::on_progress(const RunProgress& progress) {
+  const std::optional<Time> before = std::exchange(last_progress_, progress.now);
+  if (watches_stalls() && before && progress.now - *before > play)
+    checker_.note_stall(*before, progress.now);
   if (asks_for_healing_ && progress.phase == RunPhase::healing) is_healing_ = true;
   const bool forgets = keep_last_ > Duration{} && progress.phase == RunPhase::main;
   if (!forgets || progress.now < forgotten_ + 2 * keep_last_) return;

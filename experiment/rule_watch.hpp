@@ -46,8 +46,8 @@ class RuleWatch final : public RunObserver {
 
   RunHooks attach(RunParts& parts) override;
   void on_trace(const TraceEvent& event) override;
-  // Starts buffering events when healing begins, if a rule refers to healing. In a long run it also
-  // discards old events.
+  // Starts buffering events when healing begins, if a rule refers to healing. It also notes stalls
+  // of the host, and discards old events in a long run.
   void on_progress(const RunProgress& progress) override;
   // Returns a reason to end the main phase once a rule has been violated.
   Stop has_seen_enough() override;
@@ -85,6 +85,7 @@ class RuleWatch final : public RunObserver {
   void note_fault(const FaultRecord& fault);
 
  private:
+  bool watches_stalls() const { return is_live_ && (has_fixed_deadline_ || counts_from_healing_); }
   // Marks the nodes that exited or had a process fault as possibly missing events.
   void note_gaps(const RunRecord& record);
   // Tells the checker which nodes exited and when faults were healed. After an environment error,
@@ -107,7 +108,7 @@ class RuleWatch final : public RunObserver {
   bool counts_from_healing_ = false;  // a rule's deadline counts from healing
   bool has_fixed_deadline_ = false;   // another `then` rule's does not
   std::set<std::string> forbidden_events_;  // ignored after `shutdown_`; empty for a single node
-  std::optional<Time> shutdown_;
+  std::optional<Time> shutdown_, last_progress_;
   bool keeps_data_ = false;  // a node keeps its data when it rejoins
   bool ends_run_ = false;    // the first violation ends the main phase
   Duration longest_wait_{};  // the longest deadline of any rule

@@ -687,17 +687,32 @@ bool RuleJudge::has_open_deadline(Time asked_by, Time now) const {
   });
 }
 
+Time RuleJudge::stalled_between(Time from, Time to) const {
+  Time stalled{};
+  for (const auto& [began, ended] : stalls_)
+    stalled += std::max(Time{}, std::min(to, ended) - std::max(from, began));
+  return stalled;
+}
+
 void RuleJudge::check_deadlines(RuleState& followed, Time end) {
   const Rule& rule = followed.rule;
-  const PendingEvent* overdue = nullptr;  // the earliest
+  const PendingEvent* overdue = nullptr;  // the earliest, preferring one that no stall explains
+  bool is_due_to_stall = false;
   for (const auto& [keys, exchange] : followed.exchanges) {
     for (const auto& [asked, question] : exchange.questions) {
       const std::optional<Time> answered = first_late_follow_up(rule, exchange, asked);
       (answered ? followed.judged : followed.unanswered) += 1;
       if ((rule.counts_from_healing && !healed_) || gone_.contains(question.event.node)) continue;
       const Time from = rule.counts_from_healing ? std::max(asked, *healed_) : asked;
-      if (answered.value_or(end) - from <= rule.within + context_.max_delay) continue;
-      if (overdue == nullptr || asked < overdue->event.at) overdue = &question;
+      const Time excess = answered.value_or(end) - from - rule.within - context_.max_delay;
+      if (excess <= Time{}) continue;
+      const bool has_excuse = excess <= stalled_between(from, answered.value_or(end));
+      if (overdue != nullptr &&
+          std::pair(is_due_to_stall, overdue->event.at) <= std::pair(has_excuse, asked)) {
+        continue;
+      }
+      overdue = &question;
+      is_due_to_stall = has_excuse;
     }
   }
   if (overdue == nullptr) return;
@@ -707,8 +722,11 @@ void RuleJudge::check_deadlines(RuleState& followed, Time end) {
       overdue->event.node, rule_words::quoted_alternatives(rule.others),
       rule_words::of(Time(rule.within)),
       rule.counts_from_healing ? fmt::format(" of healing at {}", format_time(*healed_)) : "");
-  if (!is_delayed_) return report_absence(followed, overdue->event, std::move(what));
-  followed.excused = what + "; but the logs grew faster than faultrig read them";
+  if (!is_delayed_ && !is_due_to_stall)
+    return report_absence(followed, overdue->event, std::move(what));
+  followed.excused =
+      what + (is_delayed_ ? "; but the logs grew faster than faultrig read them"
+                          : "; but faultrig itself did not run for part of that time");
 }
 
 }  // namespace faultrig

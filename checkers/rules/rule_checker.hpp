@@ -73,6 +73,9 @@ class RuleJudge {
   void note_buffered(const std::string& node, const std::string& event, Time since);
   // Records that events arrived later than `max_delay` allows, so that their times prove nothing.
   void note_delay() { is_delayed_ = true; }
+  // Records that the host did not run between these times. A deadline that was missed by no more
+  // than its stalls leaves the rule unchecked.
+  void note_stall(Time from, Time to) { stalls_.emplace_back(from, to); }
   // Records that a node joins or leaves the cluster, so that a majority need not count it.
   void note_absent(const std::string& node) { absent_.insert(node); }
   // Records that an empty node has replaced this one, and is not bound by its earlier events.
@@ -239,6 +242,7 @@ class RuleJudge {
   // Returns the time of the first follow-up after the deadline of a trigger at `asked`, if any.
   std::optional<Time> first_late_follow_up(const Rule& rule, const Exchange& exchange,
                                            Time asked) const;
+  Time stalled_between(Time from, Time to) const;
   // Reports the earliest trigger of a `then` rule whose follow-up was overdue by `end`, the end of
   // the run. If logs were incomplete or read late, the rule counts as unchecked instead.
   void check_deadlines(RuleState& followed, Time end);
@@ -265,6 +269,7 @@ class RuleJudge {
   std::deque<Value> converted_;           // its numbers that were logged as text
   std::string lack_;                      // why has_fields() was false
   bool is_delayed_ = false;
+  std::vector<std::pair<Time, Time>> stalls_;
   std::set<std::string> with_gaps_, gone_, absent_;
   std::optional<Time> healed_;
   std::vector<BrokenRule> broken_;

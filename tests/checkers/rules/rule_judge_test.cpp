@@ -150,6 +150,27 @@ TEST(RuleJudge, time_may_begin_with_healing) {
   EXPECT_FALSE(is_broken({asked(11'500, 1), asked(100, 2), answered(200, 2)})) << "it has time";
 }
 
+TEST(RuleJudge, a_stall_of_the_host_excuses_only_as_much_delay_as_it_lasted) {
+  const auto asked = [](int at, int id) { return event(at, "n1", "asked", {{"id", id}}); };
+  const auto answered = [](int at, int id) { return event(at, "n1", "answered", {{"id", id}}); };
+  const auto checked = [](const std::vector<NodeEvent>& events) {
+    RuleJudge judge({read_rule("asked: then answered within 1s with the same id")}, live);
+    judge.note_stall(seconds(1), seconds(4));
+    for (const NodeEvent& one : events) judge.take(one);
+    judge.finish(seconds(20));
+    return judge;
+  };
+  const RuleJudge stalled = checked({asked(500, 1), answered(4'100, 1)});
+  EXPECT_TRUE(stalled.broken().empty());
+  ASSERT_EQ(stalled.unchecked_rules().size(), 1U);
+  EXPECT_NE(stalled.unchecked_rules().front().find("did not run"), std::string::npos);
+  EXPECT_EQ(checked({asked(500, 1), answered(5'000, 1)}).broken().size(), 1U);
+  EXPECT_EQ(checked({asked(500, 1), answered(600, 2)}).broken().size(), 1U);
+  const RuleJudge later = checked({asked(500, 1), answered(4'100, 1), asked(6'000, 2)});
+  ASSERT_EQ(later.broken().size(), 1U);
+  EXPECT_EQ(later.broken().front().at, seconds(6));
+}
+
 TEST(RuleJudge, nothing_passes_what_others_have_reached) {
   const std::string rule = "read: offset never passes end of written";
   const auto read = [](int at, int offset) {
