@@ -9,7 +9,9 @@
 namespace faultrig::live {
 
 // Returns the distinct names that follow FROM or JOIN. This is not a parser, so some may not be
-// tables. Returns none for a query without a condition, since that demands an empty table.
+// tables.
+std::vector<std::string> named_tables(std::string_view sql);
+// Returns the same, but none for a query without a condition, since that demands an empty table.
 std::vector<std::string> filtered_tables(std::string_view sql);
 
 }  // namespace faultrig::live

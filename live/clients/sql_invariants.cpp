@@ -192,7 +192,6 @@ class SqlInvariantWatch final : public RunObserver {
     for (const SqlInvariant& invariant : manifest.invariants) {
       const Service& service = *find_service(manifest, invariant.service);
       const ClientMaker make = raw_service_client(service, run, invariant.place);
-      if (replica_names(service).size() > 1) partly_checked_.insert(replica_names(service).front());
       const SqlDialect dialect =
           protocol_of(service) == "mysql" ? SqlDialect::mysql : SqlDialect::postgres;
       const std::string code = code_of(invariant.sql, dialect);
@@ -204,6 +203,11 @@ class SqlInvariantWatch final : public RunObserver {
                           make({loop_, network, 0, invariant_timeout}),
                           AgingRows(invariant.sql, dialect), without_limit(invariant.sql, dialect),
                           code, unmerged_count_query(invariant.sql, dialect)});
+      for (const NodeName& node : replica_names(service)) {
+        if (node == queries_.back().node) continue;
+        replica_queries_.push_back(
+            {queries_.back(), node, make({loop_, network, 0, invariant_timeout})});
+      }
     }
   }
 
@@ -232,10 +236,7 @@ class SqlInvariantWatch final : public RunObserver {
     RulesRecord& rules = record.rules ? *record.rules : record.rules.emplace();
     rules.queries = results_;
     rules.row_spans = row_spans_;
-    for (const NodeName& node : partly_checked_) {
-      record.warnings.push_back(
-          fmt::format("the invariants were checked on {}, and not on the other replicas", node));
-    }
+    note_other_replicas(record);
     for (const Query& query : queries_) {
       rules.names.push_back(query.invariant.name);
       if (query.late_rejections > 0) {
@@ -245,8 +246,9 @@ class SqlInvariantWatch final : public RunObserver {
       }
       if (!query.empty_tables.empty() && query.unseen_tables.empty()) {
         record.warnings.push_back(fmt::format(
-            "invariant `{}` may have had nothing to check, since `{}` had no rows at the end{}",
-            query.invariant.name, fmt::join(query.empty_tables, "` and `"),
+            "invariant `{}` may have had nothing to check, since {}`{}` had no rows at the end{}",
+            query.invariant.name, query.is_eventual ? "it never returned a row and " : "",
+            fmt::join(query.empty_tables, "` and `"),
             has_worker_ ? "; if a worker should write them, read its log" : ""));
       }
       if (query.has_held_at_end && query.aging.has_unknown_limit()) {
@@ -320,6 +322,7 @@ class SqlInvariantWatch final : public RunObserver {
     std::optional<Time> definitions_asked = {};
     Time due{};
     bool is_in_flight = false, has_worked = false, has_held_at_end = false;
+    bool has_returned_rows = false;
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
     std::string late_rejection = {};
@@ -342,6 +345,22 @@ class SqlInvariantWatch final : public RunObserver {
     bool is_decided() const { return has_held_at_end || (violation && !is_eventual); }
   };
 
+  // An invariant on a replica other than the first. A replica may lag, so it gets only those that
+  // hold in every committed state: before the load, and once the first replica has passed.
+  struct ReplicaQuery {
+    const Query& first;
+    NodeName node;
+    std::unique_ptr<NodeClient> client;
+    bool is_in_flight = false, had_initial_rows = false, was_asked_at_end = false;
+    std::optional<Value::List> final_rows = {};
+    Time checked{};
+
+    bool is_due() const {
+      return first.has_held_at_end && !first.is_eventual && !first.aging.depends_on_time() &&
+             !had_initial_rows && !was_asked_at_end;
+    }
+  };
+
   // When a query was sent, which is what its result describes.
   enum class Moment : std::uint8_t { before_load, during_run, at_end };
 
@@ -353,7 +372,7 @@ class SqlInvariantWatch final : public RunObserver {
     return is_final ? Moment::at_end : Moment::during_run;
   }
 
-  // Before the end, an eventual invariant runs only until its SQL has proved valid.
+  // Before the end, an eventual invariant runs only until it has returned a row.
   void send_due_queries() {
     for (Query& query : queries_) {
       if (!query.is_in_flight && !query.unseen_tables.empty()) look_for_rows(query);
@@ -364,7 +383,7 @@ class SqlInvariantWatch final : public RunObserver {
       if (!query.is_in_flight && !query.count_query.empty() && seems_stuck(query, query.count_due))
         watch_unmerged_count(query);
       const bool is_early =
-          query.is_eventual && query.has_worked && !final_since_ && !is_lease_control_;
+          query.is_eventual && query.has_returned_rows && !final_since_ && !is_lease_control_;
       if (query.is_in_flight || query.is_decided() || is_early || driver_->now() < query.due) {
         continue;
       }
@@ -374,10 +393,48 @@ class SqlInvariantWatch final : public RunObserver {
              take_result(query, result, moment);
            });
     }
+    for (ReplicaQuery& replica : replica_queries_) {
+      if (replica.is_in_flight || !(is_before_load_ || replica.is_due())) continue;
+      replica.was_asked_at_end = !is_before_load_;
+      send(replica, replica.first.invariant.sql, [this, &replica](const RpcResult& result) {
+        const Value* const rows = rows_of(result);
+        if (rows == nullptr) return;
+        replica.checked = driver_->now();
+        if (replica.was_asked_at_end) {
+          replica.final_rows = rows->as_list();
+        } else {
+          replica.had_initial_rows = !rows->as_list().empty();
+        }
+      });
+    }
   }
 
-  template <typename Take>
-  static void send(Query& query, const std::string& sql, Take take) {
+  void note_other_replicas(RunRecord& record) const {
+    for (const Query& query : queries_) {
+      const std::string& name = query.invariant.name;
+      std::vector<NodeName> unchecked;
+      bool is_reported = false;
+      for (const ReplicaQuery& replica : replica_queries_) {
+        if (&replica.first != &query) continue;
+        if (!replica.final_rows) unchecked.push_back(replica.node);
+        if (!replica.final_rows || replica.final_rows->empty() || std::exchange(is_reported, true))
+          continue;
+        record.broken_invariants.push_back(
+            {name,
+             fmt::format("the query `{}` returned {} on {}, but none on {}", name,
+                         offending_rows(*replica.final_rows), replica.node, query.node),
+             {},
+             replica.checked,
+             replica.node});
+      }
+      if (unchecked.empty() || !query.has_held_at_end) continue;
+      record.warnings.push_back(fmt::format("invariant `{}` was checked on {}, but not on {}", name,
+                                            query.node, fmt::join(unchecked, ", ")));
+    }
+  }
+
+  template <typename AnyQuery, typename Take>
+  static void send(AnyQuery& query, const std::string& sql, Take take) {
     query.is_in_flight = true;
     query.client->call(
         0, query.node,
@@ -469,6 +526,7 @@ class SqlInvariantWatch final : public RunObserver {
           "select only the offending rows, with WHERE or HAVING");
     }
     query.has_worked = true;
+    query.has_returned_rows = query.has_returned_rows || !rows->as_list().empty();
     query.error.clear();
     if (query.is_eventual && is_lease_control_) note_spans(query, rows->as_list());
     const std::multiset<Value> found(rows->as_list().begin(), rows->as_list().end());
@@ -487,8 +545,9 @@ class SqlInvariantWatch final : public RunObserver {
     query.has_held_at_end = is_final && rows->as_list().empty();
     query.awaits_past =
         query.has_held_at_end && query.invariant.is_eventual && !query.aging.past_query().empty();
-    if (query.has_held_at_end && !query.is_eventual) {
-      query.unseen_tables = filtered_tables(query.invariant.sql);
+    if (query.has_held_at_end && !query.has_returned_rows) {
+      query.unseen_tables = query.is_eventual ? named_tables(query.invariant.sql)
+                                              : filtered_tables(query.invariant.sql);
     }
     if (rows->as_list().empty()) return;
     if (query.is_eventual && query.drain.has_advanced(rows->as_list())) {
@@ -566,7 +625,11 @@ class SqlInvariantWatch final : public RunObserver {
 
   void await_results() {
     const Time deadline = driver_->now() + invariant_interval;
-    while (std::ranges::any_of(queries_, &Query::is_in_flight) && driver_->now() < deadline) {
+    const auto is_waiting = [this] {
+      return std::ranges::any_of(queries_, &Query::is_in_flight) ||
+             std::ranges::any_of(replica_queries_, &ReplicaQuery::is_in_flight);
+    };
+    while (is_waiting() && driver_->now() < deadline) {
       loop_.run_one_for(std::chrono::milliseconds(20));
     }
   }
@@ -670,6 +733,8 @@ class SqlInvariantWatch final : public RunObserver {
       drained_since_ = last_check_;
     }
     make_progress();
+    const auto is_open = [](const ReplicaQuery& one) { return one.is_in_flight || one.is_due(); };
+    if (std::ranges::any_of(replica_queries_, is_open)) return false;
     return std::ranges::all_of(queries_, [&](const Query& query) {
       return is_done(query) && query.unseen_tables.empty() && !query.awaits_past;
     });
@@ -679,7 +744,7 @@ class SqlInvariantWatch final : public RunObserver {
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_ =
       boost::asio::make_work_guard(loop_);
   std::deque<Query> queries_;
-  std::set<NodeName> partly_checked_;  // the first replica of each database that has several
+  std::deque<ReplicaQuery> replica_queries_;
   std::uint64_t results_ = 0;
   Duration settle_;
   Duration max_idle_time_;

@@ -26,8 +26,10 @@ depends_on = ['db']"
 check 0 7s "$worker
 [invariants]
 no_mail = 'SELECT n FROM mails'
+sent = { sql = 'SELECT n FROM mails', eventually = true }
 mail_once = 'WITH sent AS (SELECT n FROM mails) SELECT n FROM sent GROUP BY n HAVING count(*) > 1'"
 expect_output 'mail_once. may have had nothing to check, since .mails. had no rows.*read its log'
+expect_output 'sent. may have had nothing to check, since it never returned a row'
 expect_no_output 'no_mail. may'
 check 254 15s "$worker
 [invariants]
