@@ -236,6 +236,14 @@ class OneItem {
       repeat_with(look.seed);
       return;
     }
+    if (look.has_used_services && !item_.allows_services) {
+      lose("uses a service",
+           "a node sent a request to `lin-kv` or another of Maelstrom's services, "
+           "which this lab does not allow",
+           look.seed, "");
+      grade_.hint.clear();
+      return;
+    }
     if (!look.failure.empty()) return traits_.is_simulated ? confirm(look) : confirm_outside(look);
     if (!check_disk(look)) return;
     ++grade_.seeds;

@@ -277,13 +277,16 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
   item.arguments = options.texts("arguments", {});
   item.crashes_fail =
       declared::lab().at("lab").at("crashes_fail").boolean(root.table("lab").options);
+  item.allows_services =
+      declared::lab().at("lab").at("maelstrom_services").boolean(root.table("lab").options);
   if (is_of_tests) item.bug = required(options, "bug", "\"raft-no-fsync\"");
   if (item.guarantee == Guarantee::efficient && item.messages == 0) {
     throw options.error("messages",
                         fmt::format("item `{}` does not define its efficiency limit", item.id),
                         "set messages = N, the maximum number of messages per answered request");
   }
-  item.graded_by = grading_inputs(table, root) + (item.crashes_fail ? "crashes_fail" : "");
+  item.graded_by = grading_inputs(table, root) + (item.crashes_fail ? "crashes_fail" : "") +
+                   (item.allows_services ? "" : "no services");
   const std::string rules_of_all = root.table("check").options.text("rules", "");
   std::vector<LabSchedule> schedules = schedules_of_item(root, table, file);
   const std::chrono::milliseconds stated_latency(

@@ -76,7 +76,8 @@ struct LabItem {
   // For each plan, the name of its schedule or its `variant_of`; empty for the item's own plan.
   std::vector<std::string> schedule_names;
   std::vector<std::string> arguments;  // added to the command of every node
-  bool crashes_fail = false;  // whether a crash without a fault, in any run, loses the item
+  bool crashes_fail = false;    // whether a crash without a fault, in any run, loses the item
+  bool allows_services = true;  // Maelstrom's, such as lin-kv
   std::vector<std::string>
       schedule_descriptions;  // describes each schedule to students; may be empty
   // The indexes of the plans whose latency is above the handout's. Each has a variant with the

@@ -61,6 +61,9 @@ Key lab_head_table() {
              "The types of request that the starter code gets handlers for, such as `read`."),
        text("include", "", "A file in the lab's folder with more named schedules."),
        boolean("crashes_fail", false, "Whether an item fails if a node exits in any run."),
+       boolean(
+           "maelstrom_services", true,
+           "Whether nodes may use `lin-kv` and the other services; if not, that fails an item."),
        integer("stated_latency_ms", 0, 0, 60'000,
                "The latency that the handout states. Slower schedules only look for anomalies; 0 "
                "means that none is slower.")});

@@ -203,6 +203,7 @@ SeedResult seed_result_of(const JudgedRun& run, const LabItem& item) {
   if (!look.ends.any) look.lab_mistake = why_lab_prevents_service(run, item);
   if (item.guarantee == Guarantee::works)
     look.stuck_lock = describe_stuck_lock(run.history.operations(), run.record);
+  look.has_used_services = run.record.messages && run.record.messages->services > 0;
   look.metrics = run.figures;
   look.limits = run.limits;
   if (run.record.rules && !run.record.rules->lacking_events.empty()) {

@@ -74,6 +74,7 @@ struct SeedResult {
   std::string untried_rule;
   UnexpectedExits ends;                          // if the sandbox failed, the run is meaningless
   std::map<std::string, RequestCounts> answers;  // by kind of operation
+  bool has_used_services = false;                // Maelstrom's, such as lin-kv
   std::uint64_t messages = 0;                    // messages between nodes; set by the caller
   std::uint64_t disk_bytes = 0;  // the largest disk usage of a node; set by the caller
   std::string digest;

@@ -65,6 +65,18 @@ TEST_F(SmallLab, does_not_count_malformed_responses_or_declined_additions) {
   }
 }
 
+TEST_F(SmallLab, can_forbid_maelstroms_services) {
+  write_lab("workload = 'counter'\nnodes = 1", "guarantee = 'works'");
+  submit("add read", "node.ask('lin-tso', {'type': 'ts'}, lambda _: None)\n" + counter_);
+  expect_grade("10 of 10 points");
+  folder_.write("lab/lab.toml",
+                strings::replace_all(read_file(folder_.path() / "lab/lab.toml"), "lab = {",
+                                     "lab = { maelstrom_services = false,"));
+  expect_grade("0 of 10 points", "which this lab does not allow");
+  submit("add read", counter_);
+  expect_grade("10 of 10 points");
+}
+
 TEST_F(SmallLab, fails_a_lock_that_is_never_freed) {
   write_lab("workload = 'lock'\nnodes = 1\n[workload]\nlocks = 1", "guarantee = 'works'");
   const auto lock_that_stores = [](const std::string& after_release) {

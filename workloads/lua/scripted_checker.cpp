@@ -160,6 +160,7 @@ void ScriptedJudge::learn(const RunRecord& record) {
   for (const NodeRecord& node : record.nodes) nodes.emplace_back(node.name);
   for (const FaultRecord& fault : record.faults) faults.push_back(fault_value(fault));
   about_run_ = {{"nodes", Value(std::move(nodes))}, {"faults", Value(std::move(faults))}};
+  about_run_.emplace_back("live", Value(!record.simulation));
   const std::pair<const char*, const std::optional<Time>*> instants[] = {
       {"ready", &record.ready}, {"healed", &record.healed}, {"ended", &record.ended}};
   for (const auto& [name, time] : instants) {
