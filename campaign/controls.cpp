@@ -48,6 +48,7 @@ Finding identity_of(const Finding& finding) { return failure_of({&finding, 1}).v
 
 std::string describe_instruments(Instruments instruments) {
   if (instruments.untrapped_waits) return "the side effects of clock faults on timeouts";
+  if (instruments.trapped_waits) return "trapped waits";
   if (!instruments.stalls) return "fast clocks";
   return instruments.fast_clocks ? "fast clocks and trapped system calls" : "trapped system calls";
 }
@@ -217,7 +218,8 @@ class ControlRuns::Examination {
       suspicion = fmt::format("it appeared with {} and no faults", instruments_);
     } else if (!suspects_.untrapped_waits && fails_without_faults(subject)) {
       suspicion = fmt::format("the system also failed with {} and no faults", instruments_);
-    } else if (!std::ranges::all_of(faults, is_stall) && mostly_recurs_without_delays(subject)) {
+    } else if (!suspects_.trapped_waits && !std::ranges::all_of(faults, is_stall) &&
+               mostly_recurs_without_delays(subject)) {
       suspicion = fmt::format("it recurred with {}", instruments_);
       plain_runs = plain_runs_if_faults_are_needed;
     }
@@ -322,9 +324,11 @@ class ControlRuns::Examination {
                     instruments_, control == ControlKind::without_faults ? " and no faults" : "");
     try {
       RunPlan plan = control_plan(trial_, control);
-      if (suspects_.untrapped_waits && control == ControlKind::without_instruments) {
-        own_backend_options(plan).set("trap_waits", true);
-      }
+      const bool is_plain = control == ControlKind::without_instruments;
+      if (is_plain && (suspects_.untrapped_waits || suspects_.trapped_waits))
+        own_backend_options(plan).set("trap_waits", suspects_.untrapped_waits);
+      // A node has no clock of its own, and so no trap, unless the plan names a clock fault.
+      if (!is_plain && suspects_.trapped_waits) plan.faults = {"clock"};
       Trial control_run =
           run_control(controls_.runner_, trial_, std::move(plan), purpose, controls_.cancellation_);
       if (control_run.was_cancelled) ignore_goals(control_run.result);
@@ -356,8 +360,10 @@ Instruments ControlRuns::suspects_in(const Trial& trial) const {
   };
   const auto may_be_hang = [&](const Finding& one) { return may_come_from_hang(one, record); };
   RunPlan plan = record.plan;
-  suspects.untrapped_waits = std::ranges::any_of(record.faults, moved_clock) &&
-                             !own_backend_options(plan).boolean("trap_waits", false) &&
+  const bool traps_waits = own_backend_options(plan).boolean("trap_waits", false);
+  const auto is_clock_fault = [](const std::string& word) { return word.starts_with("clock"); };
+  suspects.trapped_waits = traps_waits && std::ranges::any_of(fault_words(plan), is_clock_fault);
+  suspects.untrapped_waits = std::ranges::any_of(record.faults, moved_clock) && !traps_waits &&
                              std::ranges::all_of(trial.result.findings, may_be_hang) &&
                              has_user_setup(plan, runner_.experiment().manifest);
   return suspects;
@@ -402,15 +408,18 @@ std::vector<Trial> ControlRuns::review_findings(Trial& trial) {
   set_aside_unconfirmed(trial);
   for (Trial& run : runs) {
     set_aside_unconfirmed(run);
-    for (const Finding& finding : run.unconfirmed) {
-      const std::string hint = fmt::format("a control run also showed `{}`, which is unconfirmed",
-                                           shown(finding.name()));
+    const auto mention = [&](const Finding& finding, std::string_view status) {
+      const std::string hint =
+          fmt::format("a control run also showed `{}`{}", shown(finding.name()), status);
       std::vector<std::string>& hints = trial.run.record.hints;
       if (!shows_failure(trial.unconfirmed, identity_of(finding)) &&
+          !shows_failure(trial.result.findings, identity_of(finding)) &&
           std::ranges::count(hints, hint) == 0) {
         hints.push_back(hint);
       }
-    }
+    };
+    for (const Finding& finding : run.result.findings) mention(finding, "");
+    for (const Finding& finding : run.unconfirmed) mention(finding, ", which is unconfirmed");
   }
   return runs;
 }
@@ -616,7 +625,7 @@ void ControlRuns::close_cases(const std::vector<Case>& cases, const std::vector<
     under_review_.erase(name);
     if (subject.is_confirmed) {
       confirm(subject.finding);
-      trial.run.record.hints.push_back(fmt::format("control runs confirmed `{}`: {}",
+      trial.run.record.hints.push_back(fmt::format("{} `{}`: {}", confirmed_by_controls,
                                                    shown(subject.finding.name()), subject.reason));
     } else if (subject.was_suspected && doubts_.contains(name)) {
       Doubt& doubt = doubts_.at(name);

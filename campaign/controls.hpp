@@ -4,6 +4,8 @@
 //
 // Clock faults have a side effect that is treated in the same way. Unless waits are trapped, the
 // kernel compares a deadline from the node's clock with the host's clock, so a thread may hang.
+// Trapping them is an instrument too. Clock faults need it to reach timers, so a finding that needs
+// the faults counts even if it needs the trap as well.
 //
 // A finding under an instrument is confirmed if it recurs without the instrument. It is also
 // confirmed if it needs the faults and the instrument does not explain it: it does not recur with
@@ -41,8 +43,9 @@ struct Instruments {
   bool fast_clocks = false;
   bool stalls = false;
   bool untrapped_waits = false;  // under clock faults; only a run can show this, not its plan
+  bool trapped_waits = false;    // by `trap_waits` alone
 
-  bool any() const { return fast_clocks || stalls || untrapped_waits; }
+  bool any() const { return fast_clocks || stalls || untrapped_waits || trapped_waits; }
   bool operator==(const Instruments&) const = default;
 };
 Instruments instruments_of(const RunPlan& plan);
@@ -50,6 +53,9 @@ Instruments instruments_of(const RunPlan& plan);
 // Adds a warning that the run's findings may be unconfirmed. It is for runs whose control runs
 // another process makes.
 void note_pending_controls(Trial& trial);
+
+// Begins the hint in a run's record that says why a finding counts.
+inline constexpr const char* confirmed_by_controls = "control runs confirmed";
 
 struct UnconfirmedFinding {
   std::string name;              // Finding::name

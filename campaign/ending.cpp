@@ -177,6 +177,10 @@ ExitCode end_campaign(Runner& runner, const Tally& tally, const std::string& fai
       const RunResult kept = runner.present(*tally.first_failure).result;
       if (kept.environment_error.empty()) code = worse(kept.exit_code, ExitCode::unknown);
     });
+    // The run wrote its report before its control runs.
+    for (const std::string& hint : tally.first_failure->run.record.hints) {
+      if (hint.starts_with(confirmed_by_controls)) fmt::print("\n{}\n", hint);
+    }
     return code;
   }
 

@@ -58,13 +58,15 @@ struct WallClock {
   }
 
   // Estimates the true time at which the clock shows `time`, for a timer that is set only once. It
-  // ignores a strobe, and treats a frozen clock as if it resumed now. The distance is limited to
-  // ten years, and the speed to at least a tenth.
+  // ignores a strobe, and treats a frozen clock as if it resumed now. The distance from now is
+  // limited to ten years, and the speed to at least a tenth.
   constexpr std::int64_t when(std::int64_t time, std::int64_t now) const {
     constexpr std::int64_t million = 1'000'000, ten_years = 315'360'000'000'000'000;
     if (frozen != 0) return now + between(-ten_years, time - set_at - offset, ten_years);
     const std::int64_t rate = drift_ppm < -900'000 ? 100'000 : million + drift_ppm;
-    const std::int64_t length = between(-ten_years, time - set_at - offset, ten_years);
+    const std::int64_t passed = now - set_at;  // decades, if the clock has never been set
+    const std::int64_t length =
+        between(passed - ten_years, time - set_at - offset, passed + ten_years);
     return set_at + length / rate * million + length % rate * million / rate;
   }
 

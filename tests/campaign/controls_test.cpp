@@ -25,7 +25,7 @@ namespace {
 struct MockRun {
   int number = 0;  // from 1, in the order of starting
   bool is_fast = false, is_trapped = false, is_stalled = false, has_kill = false;
-  bool has_faults = false;
+  bool has_faults = false, traps_waits = false;
 };
 // Returns the crash that the run shows, or nothing.
 using MockBug = std::function<std::string(const MockRun&)>;
@@ -55,9 +55,10 @@ class MockSystem final : public Runner {
       fault.order = Value::map({{"fault", kind}, {"at_ms", 0}});
     }
     const Instruments instruments = instruments_of(plan);
-    const std::string crash = bug_({++runs_, instruments.fast_clocks, instruments.stalls,
-                                    std::ranges::count(kinds, "stall") > 0,
-                                    std::ranges::count(kinds, "kill-one") > 0, !kinds.empty()});
+    const std::string crash =
+        bug_({++runs_, instruments.fast_clocks, instruments.stalls,
+              std::ranges::count(kinds, "stall") > 0, std::ranges::count(kinds, "kill-one") > 0,
+              !kinds.empty(), own_backend_options(record.plan).boolean("trap_waits", false)});
     trial.folder = "runs/mock";
     RunResult& result = trial.result;
     result.operations["write"] = {1, 0, 0};
@@ -357,6 +358,20 @@ TEST_F(SuspectSetup, does_not_withdraw_a_finding_that_has_counted) {
   EXPECT_EQ(next_run(), Validity::invalid);
   blame_setup("crashes", {});
   EXPECT_EQ(next_run(), Validity::invalid);
+}
+
+TEST(ControlRuns, rule_out_trapped_waits_unless_a_finding_needs_the_faults) {
+  const auto verdict_if = [](const std::function<bool(const MockRun&)>& crashes) {
+    MockSystem system(mock_plan("[local]\ntrap_waits = true"),
+                      [&](const MockRun& run) { return crashes(run) ? "x" : ""; });
+    Trial trial = instrumented_run(system, false, {"clock-jump"});
+    ControlRuns(system, {}).review(trial);
+    return trial.result.validity;
+  };
+  EXPECT_EQ(verdict_if([](const MockRun& run) { return run.traps_waits; }), Validity::unknown);
+  EXPECT_EQ(verdict_if([](const MockRun& run) { return run.traps_waits && run.has_faults; }),
+            Validity::invalid);
+  EXPECT_EQ(verdict_if([](const MockRun&) { return true; }), Validity::invalid);
 }
 
 TEST(ControlRuns, remove_the_warning_that_they_are_pending) {

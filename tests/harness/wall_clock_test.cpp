@@ -131,6 +131,12 @@ RC_GTEST_PROP(WallClock, when_is_the_way_back, ()) {
   RC_ASSERT(shown >= asked - 4 && shown <= asked + 4);
 }
 
+TEST(WallClock, when_is_the_identity_for_a_clock_that_was_never_set) {
+  constexpr std::int64_t in_2027 = 1'800'000'000 * second;
+  EXPECT_EQ(WallClock{}.when(in_2027 + second, in_2027), in_2027 + second);
+  EXPECT_EQ(WallClock{}.when(in_2027 - second, in_2027), in_2027 - second);
+}
+
 TEST(WallClock, when_without_a_strobe_and_from_a_standstill) {
   EXPECT_EQ((WallClock{now, -second}.when(now, now + 7)), now + second);
   EXPECT_EQ((WallClock{now, second, 0, second, second}.when(now, now)), now - second);
