@@ -173,12 +173,15 @@ void StruckDisks::strike(FaultRecord& record, Time) {
 void StruckDisks::prove(FaultRecord& record, Time) {
   const Injection& injection = injections_.at(record.id);
   for (const auto& [node, before] : injection.before) {
-    const std::uint64_t count = injection.disturbed(cluster_.disks().disk_counters(node), before);
+    const DiskCounters counters = cluster_.disks().disk_counters(node);
+    const std::uint64_t count = injection.disturbed(counters, before);
     if (count > 0) record.took_effect = true;
     std::string seen = refuses(injection.rule) ? count_words(count, "call") + " failed"
                                                : count_words(count, "synced write") + " delayed";
     const NodeStatus status = cluster_.status(node);
     if (status.state == NodeState::exited) seen += fmt::format(", it ended ({})", status.how);
+    if (count == 0 && !refuses(injection.rule) && counters.synced > before.synced)
+      seen += undelayed_syncs;
     record.evidence.push_back({node, seen});
   }
   if (record.evidence.empty()) record.evidence.push_back({"", "affected no node"});

@@ -199,11 +199,17 @@ void LiveSearch::learn_from_sync_test(const Trial& trial) {
     });
     restart_time_ = restarted - *record.main_ended;
   }
+  const auto saw_undelayed_syncs = [](const FaultRecord& fault) {
+    return std::ranges::any_of(fault.evidence, [](const FaultEvidence& evidence) {
+      return evidence.what.ends_with(undelayed_syncs);
+    });
+  };
   if (result.exit_code == ExitCode::environment) {
     for (const Capability need : {Capability::power, Capability::disk}) {
       variation_.leave_out(need, "this host cannot inject disk faults: " + result.reason());
     }
-  } else if (result.updates_under_faults > 0 && !took_effect("disk-slow")) {
+  } else if (result.updates_under_faults > 0 && !took_effect("disk-slow") &&
+             std::ranges::none_of(record.faults, saw_undelayed_syncs)) {
     variation_.leave_out(
         Capability::power,
         "no node synced a file under load, so a power failure would lose acknowledged "

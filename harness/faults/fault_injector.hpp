@@ -25,6 +25,8 @@ std::string to_text(const FaultEvidence& evidence);
 std::string to_text(const std::vector<FaultEvidence>& evidence);
 // Whether the evidence is of a power failure that lost some data.
 bool shows_lost_writes(const FaultEvidence& evidence);
+// Ends the evidence of a slow disk that saw only syncs of the whole file system.
+inline constexpr const char* undelayed_syncs = "; `sync` and `syncfs` are not delayed";
 // Parses the text of one item of evidence, for a fault with the given `targets`.
 FaultEvidence fault_evidence_from(const std::string& text, const std::vector<std::string>& targets);
 

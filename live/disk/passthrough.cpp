@@ -341,9 +341,8 @@ void sync_inode(fuse_req_t request, fuse_ino_t id, int is_data_only, fuse_file_i
 // so the page counts as synced, unless the kill of a power failure has caused the writeback.
 ssize_t write_mapped(DiskState& state, int file, const char* bytes, std::size_t size,
                      off_t offset) {
-  const ssize_t written = state.log.write(file, bytes, size, offset);
-  if (written >= 0 && !state.gate.is_power_failing()) state.log.sync(file, SyncScope::data);
-  return written;
+  return state.gate.is_power_failing() ? state.log.write(file, bytes, size, offset)
+                                       : state.log.write_durably(file, bytes, size, offset);
 }
 
 ssize_t write_for_caller(fuse_req_t request, const char* bytes, std::size_t size, off_t offset,
@@ -365,6 +364,7 @@ void write_data(fuse_req_t request, fuse_ino_t id, const char* bytes, std::size_
   if (id == state.detector_file) {
     state.detector.note_writeback();
     state.is_fully_synced = true;
+    ++state.synced;
     state.log.sync_all();
     ::fuse_reply_write(request, size);
     return;

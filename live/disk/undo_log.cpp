@@ -80,6 +80,28 @@ ssize_t UndoLog::write(int file, const char* bytes, std::size_t size, off_t offs
   return written;
 }
 
+ssize_t UndoLog::write_durably(int file, const char* bytes, std::size_t size, off_t offset) {
+  {
+    const std::lock_guard lock(mutex_);
+    const ino_t inode = inode_number(file);
+    const std::uint64_t begin = static_cast<std::uint64_t>(offset), end = begin + size;
+    const auto interferes = [&](const Change& change) {
+      const DiskChange& other = change.what;
+      return other.file == inode && (other.size_before < end ||
+                                     (other.offset < end && begin < other.offset + other.length));
+    };
+    const bool allocates = ::lseek(file, offset, SEEK_HOLE) < static_cast<off_t>(end);
+    if (!allocates && std::ranges::none_of(changes_, interferes)) {
+      note_inode(inode, SyncScope::all);
+      ++next_number_;
+      return ::pwrite(file, bytes, size, offset);
+    }
+  }
+  const ssize_t written = write(file, bytes, size, offset);
+  if (written >= 0) sync(file, SyncScope::data);
+  return written;
+}
+
 int UndoLog::truncate(int file, off_t size) {
   const std::lock_guard lock(mutex_);
   struct stat about {};

@@ -52,6 +52,9 @@ class UndoLog {
 
   // Writes as pwrite(2) does, and saves the old bytes so that a power failure can undo the write.
   ssize_t write(int file, const char* bytes, std::size_t size, off_t offset);
+  // Writes bytes that no power failure undoes. The file's other changes stay unsynced, unless
+  // undoing them would affect these bytes.
+  ssize_t write_durably(int file, const char* bytes, std::size_t size, off_t offset);
   // Resizes the file as ftruncate(2) does, and logs that so that a power failure can undo it.
   int truncate(int file, off_t size);
   // Makes a part of the file zeros or a hole; `mode` as for fallocate.

@@ -173,6 +173,29 @@ TEST_F(NodeDiskTest, keeps_everything_after_syncfs) {
   });
 }
 
+TEST_F(NodeDiskTest, does_not_sync_a_file_when_one_of_its_mapped_pages_is_written_back) {
+  with_disk([&](NodeDisk& disk) {
+    constexpr std::size_t page = 4096;
+    append(file("db"), std::string(2 * page, '.'), true);
+    int losses = 0;
+    for (char mark = 'A'; mark < 'A' + 40; ++mark) {
+      {
+        const Descriptor db(::open(file("db").c_str(), O_RDWR | O_CLOEXEC));
+        ASSERT_EQ(::pwrite(db.get(), &mark, 1, page), 1);
+        void* header = ::mmap(nullptr, page, PROT_READ | PROT_WRITE, MAP_SHARED, db.get(), 0);
+        ASSERT_NE(header, MAP_FAILED);
+        *static_cast<char*>(header) = mark;
+        ::munmap(header, page);
+      }
+      disk.fail_power();
+      const std::string content = read_file(file("db"));
+      EXPECT_EQ(content[0], mark);
+      losses += content[page] != mark ? 1 : 0;
+    }
+    EXPECT_GT(losses, 0);
+  });
+}
+
 TEST_F(NodeDiskTest, keeps_asynchronous_writes_with_o_dsync) {
   with_disk([&](NodeDisk& disk) {
     alignas(4096) std::array<char, 4096> page{};
