@@ -19,12 +19,15 @@
 #include "cli/reference/schema_line.hpp"
 #include "experiment/role_proposals.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/compose_name.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 #include "live/compose/client_choice.hpp"
 #include "live/compose/compose_file.hpp"
 #include "live/compose/known_systems.hpp"
 #include "runner/bundled.hpp"
+#include "runner/compose_target.hpp"
 #include "runner/output.hpp"
 
 namespace faultrig {
@@ -100,6 +103,34 @@ std::string compose_file_in(const fs::path& folder, InitializedSuite& result) {
     return fmt::format("./{}", name);
   }
   return "";
+}
+
+// The shipped suite is for a cluster of three nodes.
+std::string fit_suite(std::string suite, const fs::path& folder, const std::string& target) {
+  const fs::path file = folder / target;
+  TargetManifest manifest;
+  try {
+    std::error_code none;
+    if (!fs::is_regular_file(file, none)) return suite;
+    manifest = names_compose_file(target) ? manifest_of_compose(file) : read_manifest_file(file);
+  } catch (const UsageError&) {
+    return suite;  // `faultrig suite` names the mistake
+  }
+  if (manifest.fewest_nodes > 3 || manifest.most_nodes < 3 || !manifest.services.empty())
+    suite = strings::replace_all(suite, "[run]\nnodes = 3\n\n", "");
+  const auto replace = [&](const char* from, const char* to) {
+    suite = strings::replace_all(suite, from, to);
+  };
+  const bool has_dependencies = is_application(manifest);
+  if (has_dependencies || manifest.most_nodes - manifest.idle_nodes < 2) {
+    replace(R"( "packet-loss", "packet",)", "");
+    replace(R"( "packet-loss,kill",)", "");
+  }
+  if (has_dependencies) {
+    replace("\"partition", "\"link");
+    replace("combines partitions", "combines link faults");
+  }
+  return suite;
 }
 
 std::string suite_name_for(const fs::path& folder) {
@@ -344,7 +375,7 @@ InitializedSuite init_suite(const fs::path& folder, std::string target) {
         "http` to write a manifest for your service, and add it to the [matrix].");
   }
   Writer files(folder, result);
-  std::string suite = Writer::shipped("suite.toml");
+  std::string suite = fit_suite(Writer::shipped("suite.toml"), folder, target);
   suite = with_value(std::move(suite), "\"{name}\"", to_json(Value(suite_name_for(folder))));
   suite = with_value(std::move(suite), "\"{target}\"", to_json(Value(target)));
   files.write("suite.toml", schema_line("suite") + suite);

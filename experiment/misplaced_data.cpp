@@ -35,7 +35,7 @@ bool is_database_file(std::string_view path) {
 bool may_hold_data(const fs::path& path, std::string_view workload) {
   constexpr std::string_view other_kinds[] = {".pid", ".lock", ".conf",       ".cfg", ".cnf",
                                               ".ini", ".toml", ".properties", ".pem", ".crt",
-                                              ".out", ".err",  ".hcl"};
+                                              ".out", ".err",  ".hcl",        ".pyc"};
   constexpr std::string_view settings[] = {"pid", "config", "settings"};
   const std::string name = path.filename(), stem = path.stem(), extension = path.extension();
   if (extension == ".lock" && (workload == "lock" || workload == "fencing")) return true;
@@ -95,13 +95,15 @@ bool is_volume_for_logs(const fs::path& path) {
 bool has_volumes(const RunPlan& plan) { return names_compose_file(plan.target); }
 
 // Beside a database file elsewhere, empty files are mere markers, and any log is a server's output.
+// A file that was last written before `since` was only copied into a volume.
 bool has_data(const fs::path& folder, const TargetManifest& manifest, const RunPlan& plan,
-              bool has_database = false) {
+              fs::file_time_type since, bool has_database = false) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
        entry.increment(error)) {
     if (is_volume_for_logs(entry->path())) entry.disable_recursion_pending();
     if (!entry->is_regular_file(error) || !may_hold_data(entry->path(), plan.workload)) continue;
+    if (has_volumes(plan) && entry->last_write_time(error) < since) continue;
     if (has_database && (entry->file_size(error) == 0 || is_log_file(entry->path()))) continue;
     if (!is_from_manifest(entry->path(), manifest)) return true;
   }
@@ -125,6 +127,8 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
   const auto path_of = [&](const NodeRecord& node, const char* name) {
     return folder.path() / "nodes" / node.name / name;
   };
+  std::error_code unstored;
+  const fs::file_time_type began = fs::last_write_time(folder.path() / "plan.toml", unstored);
   // A broker's data may be misplaced although the database beside it has some. The services that
   // call others need no data of their own, so only a file that is named like a database counts.
   const auto inspect = [&](const NodeName& name, bool is_store) {
@@ -133,7 +137,8 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
     if (!fs::exists(node / discarded_file_note, missing)) return;
     const std::string file = read_file(node / discarded_file_note);
     const bool is_database = is_database_file(file);
-    if ((is_store || is_database) && !has_data(node / "data", manifest, record.plan, is_database))
+    if ((is_store || is_database) &&
+        !has_data(node / "data", manifest, record.plan, began, is_database))
       record.discarded_file = file;
   };
   for (const Service& service : manifest.services) {
@@ -147,8 +152,8 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
   }
   if (!record.main_ended || std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
         const fs::path shared = path_of(node, "shared");
-        return has_data(path_of(node, "data"), manifest, record.plan) ||
-               (fs::exists(shared) && has_data(shared, manifest, record.plan));
+        return has_data(path_of(node, "data"), manifest, record.plan, began) ||
+               (fs::exists(shared) && has_data(shared, manifest, record.plan, began));
       })) {
     return;
   }

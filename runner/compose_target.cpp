@@ -4,14 +4,16 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <functional>
 #include <limits>
+#include <ranges>
 #include <set>
 
 #include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
-#include "harness/plan/log_expression.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/compose/compose_file.hpp"
+#include "live/compose/dependencies.hpp"
 #include "live/compose/known_systems.hpp"
 #include "live/docker/docker_cluster.hpp"
 #include "workloads/workload.hpp"
@@ -125,45 +127,33 @@ int settle_other_clients(Services& services, const live::ClientPreference& wish)
       "add `port` to x-faultrig, or `expose` to the service");
 }
 
-// Whether a variable or an argument has the name as a host, as in DB_HOST=db or postgres://me@db/x.
-bool names_host(const ServicePlan& service, const std::string& host) {
-  std::vector<std::string> texts = service.command.value_or(std::vector<std::string>());
-  for (const auto& [name, value] : service.environment) {
-    if (value == host && strings::contains_any(name, {"HOST", "ADDR", "SERVER"})) return true;
-    texts.push_back(value);
+bool has_data_in_memory(const ServicePlan& service) {
+  const auto holds_data = [](std::string_view path) {
+    return strings::contains_any(path, {"/var/lib/postgresql", "/var/lib/mysql", "/bitnami"});
+  };
+  for (const auto& [setting, folders] : service.host_settings) {
+    if (setting == "Tmpfs" && std::ranges::any_of(folders.as_map() | std::views::keys, holds_data))
+      return true;
   }
-  const LogExpression url(
-      fmt::format(R"((//|@|host=|tcp\(){}([:/) ]|$))", strings::replace_all(host, ".", "\\.")));
-  return std::ranges::any_of(texts,
-                             [&](const std::string& text) { return url.matches_line(text); });
+  return std::ranges::any_of(service.mounts, [&](const live::ServiceMount& mount) {
+    return mount.is_in_memory && holds_data(mount.to);
+  });
 }
 
-// A service that waits for a migration probably uses the database that it has migrated.
-void add_needs(const Services& services, const ServicePlan& plan, std::set<std::string>& seen,
-               std::vector<std::string>& needs) {
-  for (const live::ServiceDependency& need : plan.needs) {
-    const ServicePlan* const needed = services.find(need.service);
-    if (needed == nullptr || !seen.insert(need.service).second) continue;
-    if (needed->is_job) {
-      add_needs(services, *needed, seen, needs);
-    } else {
-      needs.push_back(need.service);
-    }
+// Files for CI often keep an application's SQL database in a tmpfs, which every kill would empty.
+void spare_databases_in_memory(Services& services, const RunPlan& plan) {
+  const auto has_targets = [](const Options& options) { return options.has("targets"); };
+  const bool chooses_targets = std::ranges::any_of(plan.fault_options, has_targets) ||
+                               std::ranges::any_of(plan.fault_script, has_targets);
+  for (ServicePlan& service : services.plans) {
+    if (!service.is_database || service.is_spared || !has_data_in_memory(service)) continue;
+    service.is_spared =
+        live::tests_application(services) && !service.asks_for_faults && !chooses_targets;
+    services.notes.push_back(fmt::format(
+        "{}:{}: {} keeps its data in a tmpfs, {}; give it a volume to test its restarts",
+        service.place.file, service.place.line, service.name,
+        service.is_spared ? "so it is spared from faults" : "which every kill empties"));
   }
-}
-
-// `depends_on` only orders the start, so it need not list all that a service calls.
-std::vector<std::string> callees_of(const Services& services, const ServicePlan& plan) {
-  std::vector<std::string> callees;
-  std::set<std::string> seen;
-  add_needs(services, plan, seen, callees);
-  for (const ServicePlan& other : services.plans) {
-    if (other.is_database && !other.is_job && !plan.is_database && !seen.contains(other.name) &&
-        other.needs.empty() && names_host(plan, other.name)) {
-      callees.push_back(other.name);
-    }
-  }
-  return callees;
 }
 
 // What does not depend on clients.
@@ -175,6 +165,13 @@ TargetManifest manifest_of_services(const Services& services) {
   manifest.promises = services.wish.consistency_models;
   manifest.fewest_nodes = manifest.most_nodes = static_cast<int>(services.nodes.size());
   manifest.keeps_data = false;
+  if (services.wish.ask.empty() && !live::suggest_application_settings(services).empty()) {
+    const auto is_database = [&](const live::ServiceNode& node) {
+      return services.plans[node.service].is_database;
+    };
+    manifest.idle_nodes =
+        static_cast<int>(std::ranges::count_if(services.nodes, std::not_fn(is_database)));
+  }
   manifest.ready_within = services.ready_within;
   manifest.options.set("ask", "");
   manifest.unstarted_services = services.unstarted;
@@ -186,7 +183,7 @@ TargetManifest manifest_of_services(const Services& services) {
     service.place = plan.place;
     service.always_restarts = plan.always_restarts;
     service.is_spared = plan.is_spared;
-    service.depends_on = callees_of(services, plan);
+    service.depends_on = live::callees_of(services, plan);
   }
   return manifest;
 }
@@ -214,10 +211,9 @@ live::ClientPreference client_preference(const Services& services, const RunPlan
 }
 
 ComposeTarget compose_target(Services services, const RunPlan& plan) {
-  for (ServicePlan& service : services.plans) {
-    service.is_database = live::system_of_image(service.image) != nullptr;
-  }
   services.wish.ask = named_services(services, plan);
+  live::mark_databases(services);
+  spare_databases_in_memory(services, plan);
   const live::ClientPreference wish = client_preference(services, plan);
   TargetManifest manifest = manifest_of_services(services);
   std::string protocol = wish.options.text("protocol", "");
@@ -245,9 +241,13 @@ ComposeTarget compose_target(Services services, const RunPlan& plan) {
 }
 
 TargetManifest manifest_of_compose(const std::string& path) {
-  const Services services = live::read_compose_file(path);
+  Services services = live::read_compose_file(path);
+  live::mark_databases(services);
   TargetManifest manifest = manifest_of_services(services);
   manifest.workloads = workloads_of(services, services.wish.client.text("protocol", ""));
+  if (!live::tests_application(services)) return manifest;
+  for (Service& service : manifest.services)
+    service.gets_clients = std::ranges::count(services.wish.ask, service.name) > 0;
   return manifest;
 }
 

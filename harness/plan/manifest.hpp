@@ -155,6 +155,7 @@ struct TargetManifest {
   std::chrono::milliseconds setup_within{60'000};
   std::vector<std::string> bootstrap;  // forms the cluster; retried until it succeeds once
   int fewest_nodes = 1, most_nodes = 99;
+  int idle_nodes = 0;  // of a compose file's application, if the clients use only its database
   std::vector<std::string> packages;  // Debian packages to unpack
   std::string packages_folder;        // where they are; set when they have been unpacked
   ProgramSources programs;

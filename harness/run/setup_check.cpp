@@ -297,6 +297,7 @@ void SetupCheck::see(const Event& event, bool has_faults) {
   }
   if (event.error.value_or("").ends_with(std::strerror(ECONNREFUSED))) {
     refusals_.count += has_faults ? 0 : 1;
+    refusals_by_kind_[event.f] += has_faults ? 0 : 1;
     refusals_.last = event;
   } else if (transport_failure_of(event.error.value_or("")) != TransportFailure::not_sent) {
     has_connected_ = true;
@@ -480,7 +481,11 @@ bool SetupCheck::only_awaits_worker() const {
 }
 
 void SetupCheck::conclude(RunRecord& record) {
-  if (!has_connected_ && refusals_.count >= min_rejections) reject_request(refusals_);
+  if (!has_connected_ && refusals_.count >= min_rejections) {
+    Rejections of_last_kind = refusals_;
+    of_last_kind.count = refusals_by_kind_[refusals_.last.f];
+    reject_request(of_last_kind);
+  }
   for (const auto& [name, kind] : kinds_) {
     const Rejections& rejections = kind.rejections;
     const bool has_lasted = rejections.last.time - rejections.first >= short_timeout_;

@@ -154,6 +154,7 @@ class SetupCheck {
   std::string last_failed_kind_;
   std::string unreadable_kind_;  // of the last response, if that could not be read
   Rejections refusals_;  // of connections, for all kinds; they count only if there is nothing else
+  std::map<std::string, decltype(Rejections::count)> refusals_by_kind_;
   bool ends_forbidden_ = false;  // the last HTTP error had status 403
   bool has_connected_ = false, has_update_ = false, has_read_back_ = false;
   std::optional<EnvironmentError> error_;

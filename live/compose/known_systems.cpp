@@ -58,8 +58,9 @@ const KnownSystem* system_of_image(const std::string& image) {
   name = name.substr(0, name.find(':'));
   const auto has = [&](std::string_view word) { return name.find(word) != std::string::npos; };
   // Tools are often named after the database that they work with.
-  constexpr std::string_view tools[] = {"exporter", "insight", "commander", "admin", "backup",
-                                        "pool",     "proxy",   "bouncer",   "-ui",   "-box"};
+  constexpr std::string_view tools[] = {"exporter", "insight", "commander", "admin",
+                                        "backup",   "pool",    "proxy",     "bouncer",
+                                        "-ui",      "-box",    "postgrest"};
   if (std::ranges::any_of(tools, has)) return nullptr;
   for (const KnownSystem& system : known_systems()) {
     if (std::ranges::any_of(system.images, has)) return &system;

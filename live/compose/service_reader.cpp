@@ -156,6 +156,16 @@ unsigned read_mode(const YamlTree& value, const ComposeContext& reading) {
   return mode & 0777U;
 }
 
+// The kernel writes a size of 64mb as 64m.
+std::string tmpfs_options(const YamlTree& mount, ComposeContext& reading) {
+  const YamlTree* const options = mount.find("tmpfs");
+  const YamlTree* const size = options == nullptr ? nullptr : options->find("size");
+  if (size == nullptr) return "";
+  std::string text = reading.text(*size, "size");
+  if (text.ends_with('b') || text.ends_with('B')) text.pop_back();
+  return "size=" + text;
+}
+
 // Parses the key `volumes`, in its short or long form. Throws UsageError.
 void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeContext& reading,
                         ServicePlan& plan) {
@@ -170,8 +180,8 @@ void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeCont
       const std::string kind = type == nullptr ? "volume" : reading.text(*type, "type");
       if (target == nullptr) throw reading.error(item, "a volume has no `target`");
       if (kind == "tmpfs") {
-        plan.host_settings.emplace_back("Tmpfs",
-                                        Value::map({{reading.text(*target, "target"), Value("")}}));
+        plan.host_settings.emplace_back(
+            "Tmpfs", Value::map({{reading.text(*target, "target"), tmpfs_options(item, reading)}}));
         continue;
       }
       if (kind != "volume" && kind != "bind") {
@@ -343,6 +353,7 @@ class ServiceReader {
                 : "move it to the top level of the file; a service can have only `faults: false`");
       }
       plan_.is_spared = !reading_.flag(given, key);
+      plan_.asks_for_faults = !plan_.is_spared;
     }
   }
 

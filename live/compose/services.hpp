@@ -114,6 +114,7 @@ struct ServicePlan {
   bool always_restarts = false;  // even after status 0, so that such an exit does not make it a job
   bool keeps_input_open = false;  // as a shell needs in order to keep running
   bool is_spared = false;         // no fault targets it
+  bool asks_for_faults = false;   // by an explicit `faults: true`
   bool is_job = false;
   bool is_database = false;     // guessed from the name of its image
   bool needs_database = false;  // it depends on such a service, directly or through jobs

@@ -115,6 +115,10 @@ class ServicePlanner {
     const auto known = images_.find(service.name);
     if (known != images_.end()) return known->second;
     const std::string who = "service " + service.name;
+    for (const ServicePlan& builder : services_.plans) {
+      if (!service.build && builder.build && builder.image == service.image)
+        return image_of(builder);
+    }
     Image image{service.image, {}};
     if (service.build && !image.name.empty() &&
         has_image(engine_, image.name, "find the image of " + who)) {

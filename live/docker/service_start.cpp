@@ -98,6 +98,7 @@ void ServiceStart::poll_member(Member& member) {
     if (!is_job || is_awaited_healthy(member)) poll_health(member);
     return;
   }
+  member.has_exited = true;
   const bool has_finished = status.how == "exit 0" && !member.is_server;
   member.is_done = has_finished && (is_job || !member.service->always_restarts);
   member.is_healthy = has_finished;  // if it is not done, it is a worker between two batches
@@ -231,7 +232,7 @@ std::vector<Connectivity::Broken> ServiceStart::missing() const {
     } else if (member.own != nullptr) {
       why = "the job has not finished; " + last_output_of(member);
     } else if (!member.is_healthy && member.check.command.empty()) {
-      why = "it keeps exiting";
+      why = member.has_exited ? "it keeps exiting" : "it has only just started";
     } else if (!member.is_healthy) {
       why = "its health check has not passed: " + last_line_of(member.check_output);
     }

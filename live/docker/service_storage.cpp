@@ -1,5 +1,6 @@
 #include "live/docker/service_storage.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -28,7 +29,7 @@ bool is_within(const fs::path& path, const fs::path& folder) {
   return std::ranges::mismatch(folder, path).in1 == folder.end();
 }
 
-// With the owners of the files, whom programs inside may need.
+// Keeps the owners of the files, which programs inside may need, and their times.
 void copy_for_run(const fs::path& from, const fs::path& to, const std::string& who) {
   std::error_code error;
   std::uintmax_t bytes = 0;
@@ -54,6 +55,8 @@ void copy_for_run(const fs::path& from, const fs::path& to, const std::string& w
     if (error) throw EnvironmentError("cannot copy", source.string(), error.value());
     (void)!::lchown(copy.c_str(), about.st_uid, about.st_gid);
     if (!S_ISLNK(about.st_mode)) ::chmod(copy.c_str(), about.st_mode & 07777);
+    const timespec times[] = {about.st_atim, about.st_mtim};
+    ::utimensat(AT_FDCWD, copy.c_str(), times, AT_SYMLINK_NOFOLLOW);
   };
   copy_one(from, to);
   if (!fs::is_directory(from, error)) return;
@@ -91,6 +94,7 @@ ServiceStorage::ServiceStorage(const Services& services, const std::vector<NodeP
       const std::string name = store_name(mount);
       if (name.empty()) continue;
       stores_[name].containers.insert(container);
+      ++stores_[name].mounts;
       if (!service.is_job && (!mount.is_read_only || gets_requests))
         stores_[name].owners.insert(container);
     }
@@ -148,7 +152,7 @@ fs::path ServiceStorage::add_mount(ContainerPlan& container, const std::string& 
   }
   Store anonymous;
   Store& store = key.empty() ? anonymous : stores_.at(key);
-  if (mount.kind == MountKind::volume && store.containers.size() <= 1) {
+  if (mount.kind == MountKind::volume && store.mounts <= 1 && !mount.is_read_only) {
     if (mount.is_in_memory) {
       container.host_settings.emplace_back("Tmpfs", Value::map({{mount.to, "exec"}}));
       return {};

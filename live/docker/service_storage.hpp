@@ -43,7 +43,8 @@ class ServiceStorage {
  private:
   struct Store {
     std::set<std::string> containers;
-    std::set<NodeName> owners;   // the nodes that write to it, or serve clients from it
+    std::set<NodeName> owners;  // the nodes that write to it, or serve clients from it
+    int mounts = 0;
     std::filesystem::path path;  // empty until it is created
   };
 

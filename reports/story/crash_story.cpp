@@ -10,6 +10,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
 #include "harness/crash/crash_scanner.hpp"
+#include "harness/plan/compose_name.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -147,10 +148,15 @@ std::vector<std::string> crash_warnings(const RunRecord& record) {
                      is_down ? -traceback.count : traceback.count);
   });
   for (const Crash& traceback : tracebacks) {
+    // A compose file's services may have been restarted unseen until then.
+    const bool is_from_start = traceback.exit.empty() && traceback.count == 1 &&
+                               names_compose_file(record.plan.target) &&
+                               traceback.at <= record.ready;
     warnings.push_back(
         fmt::format("{} logged {} and {}, first at {}: {}", listed(traceback.nodes),
                     counted(static_cast<std::uint64_t>(traceback.count), "traceback"),
-                    traceback.exit.empty()       ? "kept running"
+                    is_from_start                ? "then became ready"
+                    : traceback.exit.empty()     ? "kept running"
                     : traceback.nodes.size() > 1 ? "at least one exited soon after"
                                                  : "exited soon after",
                     seconds(traceback.at), shortened(traceback.message, max_warning_length)));

@@ -75,8 +75,8 @@ std::vector<std::string> default_faults(const RunPlan& plan, const TargetManifes
 }
 
 // A family that can do nothing with so few nodes would leave the run unknown.
-void leave_out_idle(RunPlan& plan) {
-  const auto nodes = static_cast<std::size_t>(plan.nodes);
+void leave_out_idle(const TargetManifest& manifest, RunPlan& plan) {
+  const auto nodes = static_cast<std::size_t>(std::max(1, plan.nodes - manifest.idle_nodes));
   std::erase_if(plan.faults, [&](const std::string& family) {
     return fault_family_from(family) && useful_kinds(family, nodes).empty();
   });
@@ -437,7 +437,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
     plan.ready = manifest.ready_within;
   }
   fit_to_machines(plan, experiment.machines.machines, counts_nodes);
-  if (has_default_faults) leave_out_idle(plan);
+  if (has_default_faults) leave_out_idle(manifest, plan);
   promise_consistency(plan, manifest);
   decide_on_transfers(manifest, plan);
   const bool is_given = plan.convergence.count() > 0;

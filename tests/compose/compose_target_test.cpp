@@ -76,7 +76,72 @@ TEST(ComposeTarget, a_service_depends_on_what_its_jobs_and_settings_name) {
   EXPECT_EQ(needs("environment: {A: 'postgres://me@db/x', REDIS_HOST: cache}"),
             (Names{"db", "cache"}));
   EXPECT_EQ(needs("command: [serve, 'redis://cache:6379']"), Names{"cache"});
-  EXPECT_EQ(needs("environment: {MODE: cache, URL: 'http://db.example.com'}"), Names{});
+  EXPECT_EQ(needs("environment: {REDIS_ADDR: 'cache:6379'}"), Names{"cache"});
+  EXPECT_EQ(needs("command: [serve, --db-host, db]"), Names{"db"});
+  EXPECT_EQ(needs("environment: {MODE: cache, A: 'http://cache.example.com', DB_HOST: db}"),
+            Names{"db"});
+  EXPECT_EQ(needs("user: shop"), (Names{"db", "cache"})) << "the names must be in its source";
+}
+
+ComposeTarget target_of(const std::string& text, const RunPlan& plan = {}) {
+  const auto no_variable = [](const std::string&) { return std::optional<std::string>(); };
+  return compose_target(live::read_compose(text, "/shop/compose.yaml", no_variable), plan);
+}
+
+const std::string asks_api = "x-faultrig: {ask: [api], protocol: http, port: 80}\n";
+
+TEST(ComposeTarget, an_application_may_be_named_after_its_database_or_use_any_server) {
+  const TargetManifest manifest = target_of(asks_api + R"(services:
+  redis: {image: 'bitnami/redis:7'}
+  replica: {image: 'bitnami/redis:7', environment: {REDIS_MASTER_HOST: redis}}
+  broker: {image: rabbitmq}
+  web: {image: storefront, environment: {API: 'http://api'}}
+  worker: {image: flask-redis, environment: {URL: 'amqp://broker'}}
+  api: {image: flask-redis, environment: {URL: 'redis://redis', CORS: 'http://web'}})")
+                                      .manifest;
+  using Names = std::vector<std::string>;
+  EXPECT_EQ(find_service(manifest, "api")->depends_on, Names{"redis"});
+  EXPECT_EQ(find_service(manifest, "worker")->depends_on, Names{"broker"});
+  EXPECT_EQ(find_service(manifest, "replica")->depends_on, Names{});
+  EXPECT_EQ(find_service(manifest, "web")->depends_on, Names{});
+}
+
+TEST(ComposeTarget, an_applications_database_in_a_tmpfs_is_spared) {
+  const auto is_spared = [](const std::string& db, const RunPlan& plan = {}) {
+    const std::string text =
+        asks_api + "services:\n  api: {image: shop}\n  db: {image: postgres, " + db + "}";
+    return find_service(target_of(text, plan).manifest, "db")->is_spared;
+  };
+  EXPECT_TRUE(is_spared("tmpfs: [/var/lib/postgresql/data]"));
+  EXPECT_FALSE(is_spared("tmpfs: [/run/postgresql, /tmp]"));
+  EXPECT_FALSE(is_spared("tmpfs: [/var/lib/postgresql], x-faultrig: {faults: true}"));
+  EXPECT_FALSE(is_spared("tmpfs: [/var/lib/postgresql]",
+                         read_plan("run.target = 'compose.yaml'\nnemesis.faults = ['pause']\n"
+                                   "nemesis.pause.targets = ['db']",
+                                   "plan.toml")));
+}
+
+TEST(ComposeTarget, an_application_that_gets_no_requests_is_idle) {
+  const std::string services =
+      "services:\n  db: {image: postgres}\n  api: {image: shop, depends_on: [db]}";
+  EXPECT_EQ(target_of(services).manifest.idle_nodes, 1);
+  EXPECT_EQ(target_of(asks_api + services).manifest.idle_nodes, 0);
+}
+
+TEST(ComposeTarget, a_volume_of_one_container_may_be_read_only_or_mounted_twice) {
+  const auto services = target_of(asks_api + R"(volumes: {a: , b: }
+services:
+  api: {image: shop, volumes: ['a:/one', 'a:/two', 'b:/three:ro']})")
+                            .services;
+  const live::ScratchFolder run;
+  const std::vector<live::NodePlace> places = {{"api", {}, run.path() / "api"}};
+  live::ServiceStorage storage(*services, places, false);
+  live::ContainerPlan container;
+  for (const live::ServiceMount& mount : services->find("api")->mounts)
+    storage.add_mount(container, "api", mount, places[0]);
+  ASSERT_EQ(container.binds.size(), 3u);
+  EXPECT_EQ(container.binds[0].from, container.binds[1].from);
+  EXPECT_TRUE(container.binds[2].is_read_only);
 }
 
 TEST(ComposeTarget, a_service_can_be_spared_from_faults) {

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "checkers/history/json.hpp"
+#include "checkers/strings.hpp"
 #include "harness/store.hpp"
 #include "tests/docker/rig_support.hpp"
 
@@ -151,6 +152,11 @@ TEST(docker_compose, power_failures_reach_only_volumes_whose_users_all_fail) {
   const Result outside = run_compose(scratch, file("/elsewhere"), {"--faults", "power-all"});
   EXPECT_EQ(outside.exit_code, 2) << outside.output;
   EXPECT_TRUE(says(outside.output, "outlived a power failure"));
+
+  const std::string with_sources =
+      strings::replace_all(file("/elsewhere"), "['all:/data']", "['./image:/src']");
+  EXPECT_TRUE(says(run_compose(scratch, with_sources, {"--faults", "power-all"}).output,
+                   "outlived a power failure"));
 }
 
 TEST(docker_compose, what_never_gets_ready_is_said_with_its_reason) {

@@ -69,6 +69,28 @@ TEST(Suite, init_without_a_remote_says_how_to_get_a_workflow) {
   EXPECT_TRUE(fs::exists(folder.path() / ".github/workflows/faultrig.yml"));
 }
 
+TEST(Suite, init_fits_the_nodes_and_faults_to_the_target) {
+  const auto suite_for = [](const std::string& name, const std::string& text) {
+    const ScratchFolder folder;
+    folder.write(name, text);
+    EXPECT_EQ(faultrig({"init"}, folder.path()).exit_code, 0);
+    return read_file(folder.path() / "suite.toml");
+  };
+  const std::string application =
+      suite_for("compose.yaml",
+                "x-faultrig: {ask: [api], protocol: http, port: 80}\n"
+                "services: {db: {image: postgres}, api: {image: shop, depends_on: [db]}}");
+  EXPECT_EQ(application.find("nodes ="), std::string::npos) << application;
+  EXPECT_NE(application.find(R"(["none", "link", "kill", "pause", "link,kill"])"),
+            std::string::npos);
+  const std::string manifest =
+      "name = 'kv'\nworkloads = ['register']\nnode = {command = ['kv'], port = 80}\n";
+  EXPECT_NE(suite_for("target.toml", manifest).find("nodes = 3"), std::string::npos);
+  const std::string single = suite_for("target.toml", manifest + "nodes = 1");
+  EXPECT_EQ(single.find("nodes ="), std::string::npos) << single;
+  EXPECT_EQ(single.find("packet"), std::string::npos) << single;
+}
+
 TEST(Suite, finds_a_program_beside_its_file) {
   const ScratchFolder folder;
   fs::create_directory(folder.path() / "my ci");
