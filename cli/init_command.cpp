@@ -129,6 +129,8 @@ std::string fit_suite(std::string suite, const fs::path& folder, const std::stri
   if (has_dependencies) {
     replace("\"partition", "\"link");
     replace("combines partitions", "combines link faults");
+  } else if (manifest.idle_nodes > 0 && manifest.most_nodes - manifest.idle_nodes < 2) {
+    replace("\"partition", "\"partition-clients");
   }
   return suite;
 }

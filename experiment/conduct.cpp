@@ -18,6 +18,7 @@
 #include "checkers/strings.hpp"
 #include "experiment/catch_up_watch.hpp"
 #include "experiment/election_watch.hpp"
+#include "experiment/judge.hpp"
 #include "experiment/log_clock.hpp"
 #include "experiment/log_watch.hpp"
 #include "experiment/misplaced_data.hpp"
@@ -381,7 +382,7 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
        {existing_data ? describe_avoidance(*existing_data) : "",
         misreported_timeouts ? describe_misreported_timeouts(*misreported_timeouts) : "",
         unchecked_consistency(plan, manifest), unchecked_convergence(plan, manifest),
-        skipped_deadlines(plan, manifest)}) {
+        skipped_deadlines(plan, manifest), unused_fault_parameter(plan)}) {
     if (!text.empty()) record.warnings.push_back(text);
   }
   note_varied_options(manifest, record);

@@ -42,6 +42,9 @@ std::vector<std::string> possible_verdicts(const Workload& workload);
 // effect makes the verdict unknown. A swarm names no family, so any one fault is enough.
 Verdict judge_faults(const RunRecord& record);
 
+// Returns a warning if the plan sets a parameter that none of its kinds of fault has, or else "".
+std::string unused_fault_parameter(const RunPlan& plan);
+
 // Returns invalid if the nodes violated an invariant. Only for runs that checked invariants.
 Verdict judge_invariants(const RunRecord& record);
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <ranges>
 #include <set>
 
@@ -148,7 +149,8 @@ void judge_phases(const RunRecord& record, Verdict& verdict) {
   const bool has_own_verdict = record.recovery && record.recovery->unserved_since;
   if (!record.recovered && record.reads_at_end && !has_own_verdict) {
     add_doubt(verdict, {UnknownCause::no_recovery},
-              fmt::format("no final read succeeded after healing, within {}",
+              fmt::format("no final {} succeeded after healing, within {}",
+                          record.plan.workload == "lock" ? "acquire" : "read",
                           seconds(Time(record.plan.settle))));
   }
 }
@@ -201,6 +203,33 @@ void judge_nodes(const RunRecord& record, Verdict& verdict) {
 }
 
 }  // namespace
+
+std::string unused_fault_parameter(const RunPlan& plan) {
+  if (is_scripted(plan) || is_swarm(plan)) return "";
+  std::set<std::string> kinds(plan.faults.begin(), plan.faults.end()), families;
+  for (const std::string& word : plan.faults) {
+    families.insert(family_of(word, {}));
+    if (find_fault(word) == nullptr)
+      std::ranges::copy(drawable_kinds(word), std::inserter(kinds, kinds.end()));
+  }
+  for (const Options& options : plan.fault_options) {
+    for (const std::string& key : options.entries() | std::views::keys) {
+      std::vector<std::string> takers;
+      for (const FaultDescription& fault : fault_catalog()) {
+        if (families.contains(fault.family_name()) &&
+            options.table() == "nemesis." + fault.family_name() &&
+            std::ranges::count(fault.parameters, key, &FaultParameter::name) > 0) {
+          takers.push_back(fault.name);
+        }
+      }
+      const auto is_chosen = [&](const std::string& kind) { return kinds.contains(kind); };
+      if (takers.empty() || std::ranges::any_of(takers, is_chosen)) continue;
+      return fmt::format("`{}.{}` had no effect; add `{}` to the faults", options.table(), key,
+                         fmt::join(takers, "` or `"));
+    }
+  }
+  return "";
+}
 
 Verdict judge_faults(const RunRecord& record) {
   Verdict verdict;

@@ -26,6 +26,9 @@ constexpr std::size_t min_failed_updates = 10;
 constexpr int min_declined_cas = 6;
 constexpr int min_hung_updates = 6;  // each holds up a client, so a run has few of them
 constexpr Duration min_silence_under_faults = std::chrono::seconds(8);
+// However long the run is, these suffice.
+constexpr Duration long_silence = std::chrono::seconds(5);
+constexpr Duration long_silence_under_faults = std::chrono::minutes(1);
 constexpr Duration min_time_stuck = std::chrono::seconds(2);
 
 bool is_users_random_load(const RunRecord& record) {
@@ -157,8 +160,9 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
     if (streak.last_success == nullptr || streak.failures < min_failed_updates) continue;
     const Duration silence = streak.last_failure->invoke_time - streak.last_success->invoke_time;
     const Duration min_silence =
-        has_faults ? std::max<Duration>(record.plan.duration / 2, min_silence_under_faults)
-                   : record.plan.duration / 4;
+        has_faults ? std::clamp<Duration>(record.plan.duration / 2, min_silence_under_faults,
+                                          long_silence_under_faults)
+                   : std::min<Duration>(record.plan.duration / 4, long_silence);
     if (silence < std::max<Duration>(min_silence, 2 * record.plan.timeout)) continue;
     return add_doubt(
         verdict, {UnknownCause::undecided, possible_anomaly},
@@ -452,7 +456,9 @@ void doubt_declined_transfers(std::span<const Operation> operations, const RunRe
   if (last_success == nullptr || declined < min_declined) return;
   const Time from = last_success->invoke_time;
   const Duration silence = last_declined->invoke_time - from;
-  if (silence < std::max<Duration>(min_time_stuck, record.plan.duration / 4)) return;
+  if (silence <
+      std::clamp<Duration>(record.plan.duration / 4, min_time_stuck, long_silence_under_faults))
+    return;
   add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
             fmt::format("no transfer succeeded after {}, although the money was there for {} of "
                         "them; the last ended with {}",

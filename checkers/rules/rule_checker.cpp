@@ -299,11 +299,14 @@ void RuleJudge::check_prerequisites(RuleState& followed, const PendingEvent& wai
   const std::string missing = missing_quorum(followed, waiting.event, heard);
   if (missing.empty()) return;
   std::string what =
-      fmt::format("{} at {} ({}), when {} had logged {}{}",
+      fmt::format("{} at {} ({}), when {} had logged {}{}{}",
                   rule_words::of(waiting.name, rule.keys, waiting.keys),
                   format_time(waiting.event.at), waiting.event.node,
                   heard.empty() ? "nobody" : fmt::format("only {}", fmt::join(heard, " and ")),
                   quoted_alternatives(rule.others),
+                  heard.empty() && !rule.keys.empty()
+                      ? fmt::format(" with the same {}", fmt::join(rule.keys, " and "))
+                      : "",
                   heard.empty() && missing.starts_with("1 of ") ? "" : ", and " + missing);
   std::set<std::string> possible = incomplete_logs(followed);
   possible.merge(buffering_nodes(followed, waiting.event));

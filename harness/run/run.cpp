@@ -504,8 +504,9 @@ class RunInProgress {
     if (record_.recovered && !parts_.resumes_after_final_reads) await_steady_reads();
     if (record_.recovered || watch_.is_stopped()) return;
     if (record_.recovery && record_.recovery->unserved_since) return;  // that verdict says it
-    record_.warnings.push_back(
-        fmt::format("no final read succeeded in the {} ms after healing", plan_.settle.count()));
+    record_.warnings.push_back(fmt::format("no final {} succeeded in the {} ms after healing",
+                                           plan_.workload == "lock" ? "acquire" : "read",
+                                           plan_.settle.count()));
   }
 
   void final_reads() {

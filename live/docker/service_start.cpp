@@ -7,6 +7,7 @@
 
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
+#include "harness/run/setup_check.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig::live {
@@ -123,6 +124,10 @@ void ServiceStart::poll_member(Member& member) {
 }
 
 std::string ServiceStart::last_output_of(const Member& job) {
+  const std::string error =
+      last_logged_error(job.log.parent_path().parent_path().parent_path(), job.name);
+  if (!error.empty())
+    return fmt::format("its last error: {} (see nodes/{}/log.txt)", error, job.name);
   return fmt::format("it last printed: {} (see nodes/{}/log.txt)",
                      last_line_of(fmt::format("{}", fmt::join(last_lines(job.log, 1), ""))),
                      job.name);

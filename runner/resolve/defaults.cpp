@@ -80,6 +80,8 @@ void leave_out_idle(const TargetManifest& manifest, RunPlan& plan) {
   std::erase_if(plan.faults, [&](const std::string& family) {
     return fault_family_from(family) && useful_kinds(family, nodes).empty();
   });
+  if (manifest.idle_nodes > 0 && nodes == 1)
+    std::ranges::replace(plan.faults, std::string("partition"), std::string("partition-clients"));
 }
 
 // A manifest counts its promises in rounds of the system's own timers. Where a plan makes the

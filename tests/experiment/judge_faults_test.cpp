@@ -185,5 +185,16 @@ TEST(JudgeFaults, a_node_that_died_and_stays_dead_is_unknown_one_that_runs_again
   EXPECT_EQ(first_gap(record), "node n2 was not running at the end (stopped)");
 }
 
+TEST(FaultParameters, get_a_warning_if_no_chosen_kind_has_them) {
+  const auto warning = [](const std::string& faults) {
+    return unused_fault_parameter(
+        read_plan("run.target = 'raft_kv'\nnemesis.pause.percent = 50\nnemesis.faults = " + faults,
+                  "plan.toml"));
+  };
+  EXPECT_EQ(warning("['pause']"),
+            "`nemesis.pause.percent` had no effect; add `stall` to the faults");
+  EXPECT_EQ(warning("['pause', 'stall']"), "");
+}
+
 }  // namespace
 }  // namespace faultrig

@@ -2,11 +2,12 @@
 import itertools
 import sys
 import threading
+import time
 
 from json_http import serve
 
 mode, lock, updates = sys.argv[1], threading.Lock(), itertools.count(1)
-values, owners = {}, {}
+values, owners, first_request = {}, {}, []
 
 
 def lock_route(method, key, owner):
@@ -28,6 +29,9 @@ def route(method, path, body):
         if method == "GET":
             return 200, values.get(path)
         count = next(updates)
+        first_request[:] = first_request or [time.monotonic()]
+        if mode == "stops-late" and time.monotonic() > first_request[0] + 25:
+            return 500, "cannot write"
         if (mode == "stops" and count > 20) or (mode == "warms-up" and count < 3):
             return 500, "cannot write"
         values[path] = body

@@ -4,6 +4,9 @@ require python3
 run=(faultrig run ./target.toml --faults none --rate 100 --clients 3 --seed 1 --timeout 500ms)
 expect_exit 2 "${run[@]}" --duration 3s --set target.mode=stops
 expect_output 'pdates stopped at .* without any fault'
+# In a long run, the last 5 s are enough.
+expect_exit 2 "${run[@]}" --duration 32s --set local.speed=8 --set target.mode=stops-late
+expect_output 'pdates stopped at .* without any fault'
 expect_exit 0 faultrig run ./target.toml --faults none --rate 100 --duration 1s --timeout 5s -w lock
 expect_output ' 0 unknown'
 expect_exit 2 "${run[@]}" --duration 4s -w lock --set target.mode=stops
