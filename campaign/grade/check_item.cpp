@@ -484,6 +484,13 @@ class OneItem {
       const bool is_one_enough = counted_runs_ < enough_to_log || item_.plan.nodes == 1 ||
                                  (event == item_.leader_event && !injects_faults(item_));
       if (nodes.size() > 1 || (nodes.size() == 1 && is_one_enough)) continue;
+      if (std::string why = why_required_event_is_wrong(item_, event);
+          nodes.empty() && !why.empty()) {
+        grade_.status = ItemStatus::ungraded;
+        grade_.reason = not_judged;
+        grade_.for_staff.push_back(std::move(why));
+        return false;
+      }
       const std::string seeds = counted(grade_.seeds, "seed");
       lose("events are missing", "", first_seed_.value_or(1), "");
       grade_.reason =
@@ -543,8 +550,10 @@ class OneItem {
     return false;
   }
 
-  bool check_symptom(const RecurringSymptom& symptom, const char* finding) {
-    if (symptom.runs * 2 <= grade_.seeds) return true;
+  // The item is lost if more than one in `one_in` runs had the symptom.
+  bool check_symptom(const RecurringSymptom& symptom, const char* finding,
+                     std::uint64_t one_in = 2) {
+    if (symptom.runs * one_in <= grade_.seeds) return true;
     lose(finding, "", symptom.first_seed, "");
     grade_.reason = fmt::format("{} in {} of {}; seed {}: {}", finding, symptom.runs,
                                 counted(grade_.seeds, "seed"), symptom.first_seed, symptom.first);
@@ -587,7 +596,7 @@ class OneItem {
         (!check_ends() || !check_answers() || !check_successes() || !check_logs() ||
          !check_messages() || !check_symptom(malformed_, "malformed responses") ||
          !check_symptom(stuck_locks_, "a lock is not freed") ||
-         !check_symptom(frozen_balances_, "the balances never change") ||
+         !check_symptom(frozen_balances_, "the balances never change", 3) ||
          !check_limits_of_script())) {
       is_lost_by_totals_ = grade_.status == ItemStatus::lost;
       // One seed's run would show nothing wrong.

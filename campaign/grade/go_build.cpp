@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <chrono>
 #include <cstdlib>
 #include <sstream>
@@ -44,6 +45,12 @@ status=$?
 [ $status = 0 ] || [ $status = 4 ]
 )sh";
 
+// Go 1.20 and later come without a compiled library.
+constexpr const char* library_script = R"sh(
+cd "$1/kit" || exit
+GOPATH="$1/kit/unused" GOCACHE=$1/cache go build . container/heap container/list math/big regexp
+)sh";
+
 // The path of the work differs inside and outside of its confinement.
 constexpr const char* build_script = R"sh(
 export GOCACHE="$PWD/.faultrig/cache" PATH="$0/bin:$PWD/.faultrig/bin:$PATH"
@@ -61,7 +68,7 @@ std::string run_with_go(const fs::path& go_folder, const std::vector<std::string
   ChildProcesses processes;
   processes.start(0, command, output);
   if (processes.wait().exit_code == 0) return read_file(output);
-  throw EnvironmentError("cannot prepare the simulation of goroutines with",
+  throw EnvironmentError("cannot prepare the builds of Go programs with",
                          (go_folder / "go").string(), 0,
                          fmt::format("{}", fmt::join(last_lines(output, 5), "\n")));
 }
@@ -85,9 +92,10 @@ void copy_kit(const std::string& kit, const fs::path& module) {
 // An autograder has the kit `mit` only if its lab needs it.
 bool has_mit_kit() { return fs::exists(share_folder() / "kits" / mit_kit); }
 
-fs::path cached_toolbox(const fs::path& goroot, const std::string& version,
+fs::path cached_toolbox(const fs::path& goroot, const std::string& version, bool is_simulated,
                         const fs::path& scratch) {
-  std::uint64_t digest = digest_of(goroot.string() + version + toolbox_script);
+  const char* const script = is_simulated ? toolbox_script : library_script;
+  std::uint64_t digest = digest_of(goroot.string() + version + script);
   for (const char* tool : {"go-threads/faultrig/simulate", "mit/faultrig/mit/assemble"}) {
     digest = digest_of(std::to_string(submission_digest(share_folder() / "kits" / tool)), digest);
   }
@@ -98,14 +106,15 @@ fs::path cached_toolbox(const fs::path& goroot, const std::string& version,
   if (fs::exists(place)) return place;
   const fs::path unfinished = place.string() + ".new";
   fs::remove_all(unfinished);
-  copy_kit(goroutines_kit, unfinished / "kit");
+  copy_kit(is_simulated ? goroutines_kit : "go", unfinished / "kit");
+  if (!is_simulated) write_file(unfinished / "kit/main.go", "package main\n\nfunc main() {}\n");
   write_file(unfinished / "kit/go.mod", "module lab\n\ngo 1.18\n");
   std::string programs = "./faultrig/simulate";
-  if (has_mit_kit()) {
+  if (is_simulated && has_mit_kit()) {
     copy_kit(mit_kit, unfinished / "kit");
     programs += " ./faultrig/mit/assemble";
   }
-  run_with_go(goroot / "bin", {"sh", "-c", toolbox_script, "sh", unfinished.string(), programs},
+  run_with_go(goroot / "bin", {"sh", "-c", script, "sh", unfinished.string(), programs},
               scratch / "toolbox.txt");
   fs::remove_all(unfinished / "kit");
   fs::rename(unfinished, place);
@@ -131,6 +140,38 @@ fs::path find_go() {
   return {};
 }
 
+bool is_stepped_go(const LabProgram& program) {
+  return program.kit == "go" && !program.build.empty() && program.build.front() == "go";
+}
+
+std::string newer_go_needed(const std::string& version, const fs::path& work,
+                            const std::string& errors) {
+  constexpr int modern = 22;  // since then, each iteration of a loop has its own variables
+  const auto minor_after = [](const std::string& text, std::string_view prefix) {
+    const std::size_t at = text.find(prefix);
+    int minor = 0;
+    if (at != text.npos)
+      std::from_chars(text.data() + at + prefix.size(), text.data() + text.size(), minor);
+    return minor;
+  };
+  constexpr std::string_view requirement = "requires go >= ";
+  if (const std::size_t at = errors.find(requirement); at != errors.npos) {
+    const std::size_t begin = at + requirement.size();
+    return "go " + errors.substr(begin, errors.find_first_not_of("0123456789.", begin) - begin);
+  }
+  const int own = minor_after(version, "go1.");
+  if (own == 0 || own >= modern) return "";
+  const fs::path module = work / "go.mod";
+  const int declared = fs::is_regular_file(module) ? minor_after(read_file(module), "\ngo 1.") : 0;
+  const bool uses_newer =
+      strings::contains_any(
+          errors, {"invalid go version", "package slices is not in", "package maps is not in",
+                   "package cmp is not in", "undefined: max\n", "undefined: min\n",
+                   "undefined: clear\n"}) ||
+      (strings::contains(errors, "cannot range over") && strings::contains(errors, " int"));
+  return declared >= modern || uses_newer ? fmt::format("go 1.{}", std::max(declared, modern)) : "";
+}
+
 GoBuild prepare_go_build(const LabProgram& program, const fs::path& work,
                          const fs::path& scratch) try {
   std::istringstream settings(run_with_go(find_go().parent_path(),
@@ -139,9 +180,12 @@ GoBuild prepare_go_build(const LabProgram& program, const fs::path& work,
   std::string goroot, version;
   std::getline(settings, goroot);
   std::getline(settings, version);
-  GoBuild build{goroot, work / toolbox_in_work, {"sh", "-c", build_script, goroot}};
+  GoBuild build{goroot, work / toolbox_in_work, {"sh", "-c", build_script, goroot}, version};
   fs::remove_all(build.toolbox);
-  fs::copy(cached_toolbox(goroot, version, scratch), build.toolbox, fs::copy_options::recursive);
+  const bool is_stepped = is_stepped_go(program);
+  fs::copy(cached_toolbox(goroot, version, !is_stepped, scratch), build.toolbox,
+           fs::copy_options::recursive);
+  if (is_stepped) return build;
   if (program.kit == mit_kit) {
     for (const char* kit : {goroutines_kit, mit_kit}) copy_kit(kit, build.toolbox / "module");
     build.command.insert(build.command.end(), {"assemble", program.build.back()});

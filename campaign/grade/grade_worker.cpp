@@ -11,6 +11,7 @@
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/lab_mistakes.hpp"
 #include "campaign/grade/seed_result.hpp"
+#include "campaign/grade/starter_control.hpp"
 #include "campaign/grade/students_tests.hpp"
 #include "campaign/grade/submission.hpp"
 #include "campaign/grade/threaded_work.hpp"
@@ -60,7 +61,8 @@ class OneWork {
     if (!in.missing_tool.empty()) return leave_ungraded(in.missing_tool);
     grade_.refusal = in.refusal;
     if (!in.staff_problem.empty()) return leave_to_staff(in.staff_problem);
-    if (const std::string why = why_command_is_wrong(lab_, in.refusal); !why.empty()) {
+    program_ = in.program;
+    if (const std::string why = why_lab_is_at_fault(in.refusal); !why.empty()) {
       grade_.refusal.clear();
       return leave_to_staff(why);
     }
@@ -84,8 +86,9 @@ class OneWork {
       const LabItem& item = find_item(lab_, grade.id);
       const std::string basis = grade.basis;
       try {
-        grade = grade_tests(item, make_student_test_runners(lab_, item, file), lab_.seeds,
-                            grading_of(grade_.items.size() - i));
+        ItemGrading grading = grading_of(grade_.items.size() - i);
+        grading.lab_seeds = order_.lab_seeds;
+        grade = grade_tests(item, make_student_test_runners(lab_, item, file), lab_.seeds, grading);
       } catch (const UsageError& error) {
         return refuse("Your tests cannot be run: " + without_folder(error.what(), file) + "\n");
       }
@@ -95,6 +98,14 @@ class OneWork {
       keep();
     }
     finish();
+  }
+
+  // Unless `failure` is empty, this may remove the submission's build.
+  std::string why_lab_is_at_fault(const std::string& failure) const {
+    const std::string why = why_command_is_wrong(lab_, failure);
+    if (!why.empty() || failure.empty() || program_ == nullptr || lacks_module(failure)) return why;
+    return why_starter_fails_too(lab_, *program_, failure, submission_folder(order_.file),
+                                 order_.control_group);
   }
 
   bool is_mit_lab() const {
@@ -248,7 +259,7 @@ class OneWork {
       const std::string refusal = sandbox_error_in(error.what());
       if (!refusal.empty()) {
         leave_to_staff(refusal);
-      } else if (const std::string why = why_command_is_wrong(lab_, error.hint); !why.empty()) {
+      } else if (const std::string why = why_lab_is_at_fault(error.hint); !why.empty()) {
         leave_to_staff(why);
       } else if (lacks_module(error.hint)) {
         BuiltSubmission in;
@@ -273,6 +284,7 @@ class OneWork {
   const Lab& lab_;
   const GradingJob& order_;
   Grade grade_;
+  const LabProgram* program_ = nullptr;         // the one that was built
   std::optional<ThreadedSubmission> threaded_;  // empty: it is stepped
   std::chrono::nanoseconds start_ = machine_time();
 };

@@ -55,6 +55,18 @@ bool misspells_required_event(const LabItem& item, const std::string& untried_ru
   return !strings::is_among(event, item.logs) && !nearest_word(event, item.logs).empty();
 }
 
+std::string why_required_event_is_wrong(const LabItem& item, const std::string& event) {
+  std::vector<std::string> words;
+  for (const std::string_view word : strings::words(item.plan.rules, " :;,\n"))
+    words.emplace_back(word);
+  std::erase_if(words, [&](const std::string& word) {
+    return word != event && strings::is_among(word, item.logs);
+  });
+  const std::string meant = strings::is_among(event, words) ? "" : nearest_word(event, words);
+  if (meant.empty()) return "";
+  return fmt::format("`logs` requires `{}`, but the item's rules name `{}`", event, meant);
+}
+
 std::string why_leader_is_missed(const Lab& lab, const LabItem& item) {
   const std::vector<std::string> faults = faults_of_item(item);
   const auto aimed = std::ranges::find_if(faults, is_leader_kind);
@@ -74,8 +86,11 @@ std::string why_command_is_wrong(const Lab& lab, const std::string& error) {
     if (std::ranges::any_of(command, names_file)) continue;
     const auto is_missing_source = [&](const std::string& word) {
       const std::filesystem::path ending = std::filesystem::path(word).extension();
+      const auto reports_it = [&](std::string_view line) {
+        return strings::contains(line, word) && !line.starts_with("Your work does not build");
+      };
       return !ending.empty() && ending == std::filesystem::path(program.file).extension() &&
-             strings::contains(error, word);
+             std::ranges::any_of(strings::split(error, '\n'), reports_it);
     };
     const auto source = std::ranges::find_if(command, is_missing_source);
     // A build's other words name what it makes, and a build tool finds the sources by itself.

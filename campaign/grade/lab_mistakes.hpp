@@ -25,4 +25,8 @@ std::string why_item_is_too_hard(const LabItem& item);
 // Whether the rule never applied because its event is a misspelling of one in the item's `logs`.
 bool misspells_required_event(const LabItem& item, const std::string& untried_rule);
 
+// Returns a note for the staff if this event of `logs` looks like a misspelling of one in the
+// item's rules, and otherwise "".
+std::string why_required_event_is_wrong(const LabItem& item, const std::string& event);
+
 }  // namespace faultrig

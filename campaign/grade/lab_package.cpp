@@ -86,7 +86,10 @@ void add_kits(ArchiveBuilder& zip, const Lab& lab) {
     if (program.kit == mit_kit) kits.insert(goroutines_kit);
   }
   for (const std::string& kit : kits) {
-    for (const fs::path& file : files_of_kit(kit)) {
+    auto files = files_of_kit(kit);
+    if (fs::exists(share_folder() / "kits" / kit / starter_template) && kit != goroutines_kit)
+      files.emplace_back(starter_template);  // see starter_control.hpp
+    for (const fs::path& file : files) {
       const fs::path place = fs::path("kits") / kit / file;
       zip.add_file("faultrig/share/faultrig/" + place.string(), read_file(share_folder() / place));
     }

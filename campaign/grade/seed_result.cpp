@@ -81,7 +81,10 @@ std::string why_lab_prevents_service(const JudgedRun& run, const LabItem& item) 
   for (const Operation& one : run.history.operations()) {
     const std::string error = one.error.value_or("");
     // This is how the kits decline a request without a handler.
-    if (has_error(one, ErrorCode::not_supported) && error.ends_with(" no " + one.f + " here") &&
+    // A register's `cas` has that name in every lab, so there any text will do.
+    if (has_error(one, ErrorCode::not_supported) &&
+        (error.ends_with(" no " + one.f + " here") ||
+         (one.f == "cas" && run.record.plan.workload == "register")) &&
         !item.requests.empty() && !strings::is_among(one.f, item.requests)) {
       return fmt::format("the workload `{}` sends `{}`, which is not among `lab.requests`",
                          run.record.plan.workload, printable(one.f));

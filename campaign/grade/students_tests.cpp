@@ -48,10 +48,10 @@ void refuse_endless(const RunPlan& plan) {
 // Always of the lab's target, whether it names one or not.
 RunPlan read_students_plan(const Lab& lab, const fs::path& file) {
   TomlTable plan = read_toml(read_file(file), lab.tests->file);
-  if (const auto run = plan.tables.find("run"); run != plan.tables.end()) {
-    run->second.options.set("target", Value(lab.tests->target), run->second.line,
-                            run->second.column);
-  }
+  TomlTable& run =
+      plan.tables.try_emplace("run", TomlTable{Options(lab.tests->file, "run"), {}, {}, 1, 1})
+          .first->second;
+  run.options.set("target", Value(lab.tests->target), run.line, run.column);
   return read_plan(plan, lab.tests->file);
 }
 
@@ -173,6 +173,8 @@ ItemGrade grade_tests(const LabItem& item, const StudentTestRunners& tests,
   const std::string home = fmt::format("--item {}", item.id);
   std::string headline;
   const TestedSeeds planted = until_failure(*tests.planted, tests, seeds, judging);
+  if (!planted.failed && seeds.size() < judging.lab_seeds.size())
+    return grade_tests(item, tests, judging.lab_seeds, judging);  // fewer seeds never cost points
   if (!planted.failed) {
     grade.finding = "bug not found";
     grade.reason =

@@ -122,6 +122,7 @@ std::string copy_given(const Lab& lab, const fs::path& given, const fs::path& to
 // The first program of the machine that the work takes and that is not here. A program with a path
 // is the work's own.
 std::string missing_for_own_build(const LabProgram& work, const Lab& lab) {
+  if (is_stepped_go(work)) return find_go().empty() ? "go" : "";
   for (const auto* command : {&work.build, &work.command}) {
     if (command->empty() || command->front().find('/') != std::string::npos) continue;
     if (find_in_path(command->front(), confined_path).empty()) return command->front();
@@ -309,6 +310,8 @@ bool build_for_simulator(const LabProgram& program, const Confinement& limits,
   give_to(0, limits.folder);
   if (tried.exit_code == needs_newer_go) {
     in.missing_tool = tried.output;
+  } else if (tried.exit_code != 0 && strings::contains(tried.output, "requires go >= ")) {
+    in.missing_tool = newer_go_needed(go.version, limits.folder, tried.output);
   } else if (program.kit == mit_kit) {
     note_mit_build(tried, in);
   } else if (tried.exit_code != cannot_be_simulated) {
@@ -336,17 +339,36 @@ void write_manifests(const Lab& lab, const LabProgram& program, const Confinemen
 void build(const LabProgram& program, const Confinement& limits, const fs::path& folder,
            BuiltSubmission& in, const BuildControl& control) {
   if (program.build.empty()) return;
+  GoBuild go;
+  try {
+    if (is_stepped_go(program)) go = prepare_go_build(program, limits.folder, folder);
+  } catch (const EnvironmentError& error) {
+    in.staff_problem = error.what();
+    return;
+  }
+  const auto run = [&](std::vector<std::string> command, const char* log) {
+    command.insert(command.begin(), go.command.begin(), go.command.end());
+    return run_confined(limits, command, folder / log, control.limit, go.goroot);
+  };
   give_to(limits.user, limits.folder);
-  ConfinedRun tried = run_confined(limits, program.build, folder / "build.txt", control.limit);
+  ConfinedRun tried = run(program.build, "build.txt");
   const std::vector<std::string> all = build_of_all_files(program, limits.folder);
-  if (tried.exit_code != 0 && tried.why_stopped.empty() && !all.empty()) {
-    const ConfinedRun again = run_confined(limits, all, folder / "build-all.txt", control.limit);
+  // A Go file that nothing refers to may still have an init function.
+  if ((tried.exit_code != 0 || is_stepped_go(program)) && tried.why_stopped.empty() &&
+      !all.empty()) {
+    const ConfinedRun again = run(all, "build-all.txt");
     // What the first attempt found undefined may be in the other files.
     const bool is_better = again.exit_code == 0 || strings::contains(tried.output, "undefined");
     if (is_better && again.why_stopped.empty()) tried = again;
   }
   control.clean_up();
+  if (!go.toolbox.empty()) fs::remove_all(go.toolbox);
   give_to(0, limits.folder);
+  if (is_stepped_go(program)) {
+    in.missing_tool =
+        newer_go_needed(go.version, limits.folder, tried.exit_code == 0 ? "" : tried.output + "\n");
+    if (!in.missing_tool.empty()) return;
+  }
   note_build(fmt::format("{}", fmt::join(program.build, " ")), tried, in);
 }
 
@@ -492,6 +514,7 @@ BuiltSubmission build_submission(const Lab& lab, const fs::path& given, const fs
   if (!told.output.starts_with(confined_in_namespaces)) {
     in.for_staff.push_back("the work ran " + told.output);
   }
+  in.program = program;
   LabProgram built = *program;
   if (simulates_goroutines(built, lab) &&
       build_for_simulator(built, limits_of_build(limits), folder, in, control)) {

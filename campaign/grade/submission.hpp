@@ -23,8 +23,9 @@ struct BuiltSubmission {
   // if not empty, why the staff must look at it; `refusal` then costs no points
   std::string staff_problem;
   std::string missing_tool;  // a tool that it needs and this host lacks, such as "go"; else empty
-  std::vector<std::string> for_staff;  // notes that only the staff see
-  bool has_threads = false;            // whether it must run as described in threaded_work.hpp
+  std::vector<std::string> for_staff;   // notes that only the staff see
+  const LabProgram* program = nullptr;  // the lab's; null if no build was attempted
+  bool has_threads = false;             // whether it must run as described in threaded_work.hpp
 };
 
 // Refers a submission to the staff because its `output` names a missing module (`lacks_module`).

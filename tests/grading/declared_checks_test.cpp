@@ -77,6 +77,28 @@ TEST_F(SmallLab, can_forbid_maelstroms_services) {
   expect_grade("10 of 10 points");
 }
 
+TEST_F(SmallLab, leaves_work_ungraded_if_its_starter_fails_in_the_same_way) {
+  const std::string run = "workload = 'counter'\nnodes = 1", works = "guarantee = 'works'";
+  const std::string python = "file = 'node.py'\nkit = 'python'\n";
+  submit("add read", counter_);
+  for (const char* wrong : {"command = ['python3', '-Z', 'node.py']",
+                            "build = ['python3', '-m', 'py_compile', '--fast', 'node.py']\n"
+                            "command = ['python3', 'node.py']"}) {
+    write_lab(run, works, python + wrong);
+    expect_grade("10 not graded", "own starter fails in the same way");
+  }
+  write_lab(run, works);
+  submit("add read", "def broken(");
+  expect_grade("0 of 10 points, 1 item invalid", "does not start");
+}
+
+TEST_F(SmallLab, leaves_an_item_ungraded_if_logs_misspells_the_event_of_its_rule) {
+  write_lab("workload = 'counter'\nnodes = 1",
+            "guarantee = 'safe'\nlogs = ['entred']\ncheck.rules = 'entered: one node per key'");
+  submit("add read", "node.log('entered', key=1)\n" + counter_);
+  expect_grade("10 not graded", "rules name `entered`");
+}
+
 TEST_F(SmallLab, fails_a_lock_that_is_never_freed) {
   write_lab("workload = 'lock'\nnodes = 1\n[workload]\nlocks = 1", "guarantee = 'works'");
   const auto lock_that_stores = [](const std::string& after_release) {
