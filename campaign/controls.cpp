@@ -76,6 +76,10 @@ void remove_stalls(RunPlan& plan, const RunRecord& record) {
   if (!is_scripted(plan)) {
     plan.nemesis_options.set("generated", true);
     const Time end = record.main_ended.value_or(record.ready.value_or(Time{}) + plan.duration);
+    // The run may have been extended, which a script never is.
+    const auto length =
+        std::chrono::ceil<std::chrono::milliseconds>(end - record.ready.value_or(Time{}));
+    if (length > plan.duration + std::chrono::seconds(1)) plan.duration = length;
     for (const FaultRecord& fault : record.faults) {
       if (!fault.order.is_nil()) plan.fault_script.push_back(repeatable_step(fault, end));
     }

@@ -34,6 +34,19 @@ void doubt_fickle_nodes(const RunRecord& record, Judgement& judgement) {
   }
 }
 
+// The node then got errors that no fault explains. The texts are those of live/disk/node_disk.cpp.
+void doubt_run_on_failed_disk(const RunRecord& record, Judgement& judgement) {
+  const auto is_about_disk = [](const std::string& message) {
+    return strings::contains_any(message, {"cannot reach the disk of", "cannot use the disk of"});
+  };
+  if (judgement.validity == Validity::invalid && record.environment_error &&
+      (is_about_disk(record.environment_error->message) ||
+       std::ranges::any_of(record.warnings, is_about_disk))) {
+    downgrade_anomalies("faultrig's own disk failed, which may have caused this", judgement,
+                        UnknownCause::undecided);
+  }
+}
+
 // If `client.refusals` lists the redirect that follows a success, no update seems to work, and the
 // setup error says so.
 void doubt_misread_redirects(const RunRecord& record, Judgement& judgement) {
@@ -238,6 +251,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   quote_usual_error(run);
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
+  doubt_run_on_failed_disk(run.record, run.judgement);
   doubt_misread_redirects(run.record, run.judgement);
   doubt_backlog_without_work(run.record, run.judgement);
   doubt_invariants_that_never_held(run.record, run.judgement);

@@ -94,6 +94,18 @@ void judge_families(const RunRecord& record, Verdict& verdict) {
   }
 }
 
+void judge_named_kinds(const RunRecord& record, Verdict& verdict) {
+  if (!requires_named_kinds(record.plan) || !verdict.reasons.empty()) return;
+  for (const std::string& kind : record.plan.faults) {
+    const auto is_of_kind = [&](const FaultRecord& fault) {
+      return fault.kind == kind || fault.asked_kind == kind || fault.family == kind;
+    };
+    if (find_fault(kind) == nullptr || std::ranges::any_of(record.faults, is_of_kind)) continue;
+    add_doubt(verdict, {UnknownCause::fault_missed, kind},
+              fmt::format("{} was requested, but the run ended before it was injected", kind));
+  }
+}
+
 // The manifest defines these, so one that never works is no chance that another kind makes up for.
 void judge_user_defined_kinds(const RunRecord& record, Verdict& verdict) {
   if (record.simulation || is_scripted(record.plan) || !verdict.reasons.empty()) return;
@@ -244,6 +256,7 @@ Verdict judge_faults(const RunRecord& record) {
              (requires_all_faults(record.plan) ||
               std::ranges::none_of(record.faults, &FaultRecord::took_effect))) {
     judge_families(record, verdict);
+    judge_named_kinds(record, verdict);
     judge_user_defined_kinds(record, verdict);
   }
   const auto took_effect = std::ranges::count_if(record.faults, &FaultRecord::took_effect);

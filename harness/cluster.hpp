@@ -263,6 +263,8 @@ class ClusterDiagnostics {
   virtual NodeName behind() const { return ""; }
   // The longest time that one thread has waited for a processor since the last call.
   virtual std::chrono::nanoseconds longest_cpu_wait() { return {}; }
+  // Throws EnvironmentError if a fault-injecting disk has itself failed during the run.
+  virtual void check_disks() {}
   // Returns notes for the report on how faults were injected, as sentences. Call it after the run.
   virtual std::vector<std::string> remarks() { return {}; }
 };

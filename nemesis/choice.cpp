@@ -259,6 +259,9 @@ std::vector<FaultStreamOptions> read_families(const RunPlan& plan, const FaultSc
     if (!kinds.empty()) streams.push_back(read_family(plan, scene, family, kinds));
   }
   take_turns(plan, streams);
+  if (requires_named_kinds(plan)) {
+    for (FaultStreamOptions& stream : streams) stream.required_kinds = plan.faults;
+  }
   return streams;
 }
 

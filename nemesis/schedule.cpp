@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <tuple>
 
 #include "harness/generators/run_facts.hpp"
@@ -164,7 +165,15 @@ class OrderStream {
     std::erase_if(choices,
                   [&](const FaultOrder& order) { return family_of(order) != turns_.back(); });
     turns_.pop_back();
-    return random_.pick(choices);
+    FaultOrder picked = random_.pick(choices);
+    const auto is_owed = [&](const FaultOrder& order) {
+      return std::ranges::count(options_->required_kinds, order.kind) > 0 &&
+             !drawn_kinds_.contains(order.kind);
+    };
+    const auto owed = std::ranges::find_if(choices, is_owed);
+    if (owed != choices.end() && !is_owed(picked)) picked = *owed;
+    if (is_owed(picked)) drawn_kinds_.insert(picked.kind);
+    return picked;
   }
 
   milliseconds draw_length(FaultOrder& order) {
@@ -202,7 +211,8 @@ class OrderStream {
   std::size_t next_ = 0;
   std::shared_ptr<const FaultStreamOptions> options_;  // nullptr: the orders given are all
   Random random_;
-  std::vector<std::string> turns_;  // families whose turn is still to come, the next one last
+  std::vector<std::string> turns_;     // families whose turn is still to come, the next one last
+  std::set<std::string> drawn_kinds_;  // among the required ones
   milliseconds clock_{};
   Duration late_{};
   Trigger trigger_;

@@ -223,6 +223,11 @@ bool requires_all_faults(const RunPlan& plan) {
   return plan.nemesis_options.boolean("require_all", true);
 }
 
+bool requires_named_kinds(const RunPlan& plan) {
+  return requires_all_faults(plan) && !is_scripted(plan) && plan.has_own_system() &&
+         !traits_of(plan.backend).is_simulated && !traits_of(plan.backend).is_deterministic;
+}
+
 std::vector<std::string> fault_words(const RunPlan& plan) {
   std::vector<std::string> words = plan.faults;
   for (const Options& step : plan.fault_script) {

@@ -91,6 +91,9 @@ bool is_scripted(const RunPlan& plan);
 // not. With `nemesis.require_all = false` it ends on time, and any fault that took effect is
 // enough.
 bool requires_all_faults(const RunPlan& plan);
+// Whether each kind of fault that the plan names must be injected too. A simulation's seed keeps
+// its schedule instead, since other seeds are cheap.
+bool requires_named_kinds(const RunPlan& plan);
 
 // Returns the names of all faults in the plan, including those in its script.
 std::vector<std::string> fault_words(const RunPlan& plan);

@@ -836,6 +836,7 @@ class RunInProgress {
       }
       if (!watch_.is_stopped()) attempt([&] { take_stacks_if_stuck(parts_, record_); });
     }
+    attempt([&] { parts_.cluster.diagnostics().check_disks(); });
     if (parts_.setup != nullptr) parts_.setup->note_worker_errors();
     stop_nodes();
     // What they wrote in their last moments.

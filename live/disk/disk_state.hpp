@@ -43,6 +43,7 @@ struct DiskState {
   Reservations reservations = {};
   // A sync(2) or syncfs(2) has returned since the current power failure began.
   std::atomic<bool> is_fully_synced = false;
+  std::atomic<bool> has_lacked_descriptors = false;  // a node's call has failed for that reason
   std::atomic<std::int64_t> sync_delay_ns = 0;
   std::atomic<bool> is_full = false, is_broken = false;
   std::atomic<std::uint64_t> synced = 0, delayed = 0, refused = 0;

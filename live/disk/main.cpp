@@ -5,6 +5,7 @@
 //   cut                           holds syncs from now on
 //   power                         loses unsynced changes: WRITES BYTES TORN ENTRIES
 //   rule NANOSECONDS FULL BROKEN  sets how long syncs take, and which calls fail
+//   check                         fails if a call has failed for lack of descriptors
 //   count                         SYNCED DELAYED REFUSED
 //   damage BITS KIND<tab>+ONLY<tab>-SPARED...   damages files: AMOUNT WHERE
 //   crash INVERTED<tab>SITE...    sets the crash points
@@ -85,6 +86,12 @@ std::string answer(const std::string& line, DiskState& state, MountedDisk& mount
     state.is_full = full != 0;
     state.is_broken = broken != 0;
     return "ok";
+  }
+  if (request == "check") {
+    return !state.has_lacked_descriptors
+               ? "ok"
+               : "error: it needs a descriptor for each of the node's files, and ran out of them; "
+                 "raise `ulimit -Hn`, or leave out disk faults and power failures";
   }
   if (request == "count") {
     return fmt::format("{} {} {}", state.synced.load(), state.delayed.load(), state.refused.load());

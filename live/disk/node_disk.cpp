@@ -131,6 +131,8 @@ std::string NodeDisk::send_request(const std::string& request) {
 
 void NodeDisk::make_durable() { send_request("sync"); }
 
+void NodeDisk::check() { send_request("check"); }
+
 void NodeDisk::begin_power_failure() { send_request("cut"); }
 
 PowerLoss NodeDisk::fail_power() {

@@ -34,6 +34,7 @@ class NodeDisk {
 
   // Keeps all changes so far from being lost.
   void make_durable();
+  void check();  // see NodeDisks::check
   // From now on a sync does not return. Kill the node next, and then call fail_power().
   void begin_power_failure();
   // Loses unsynced changes, as a power failure would. The node must not be running. The result's
@@ -73,6 +74,10 @@ class NodeDisks {
            const std::string& space = "");
   // Throws EnvironmentError when the node has none.
   NodeDisk& of(const NodeName& node);
+  // Throws EnvironmentError if a disk's process has died or has run out of descriptors.
+  void check() {
+    for (auto& entry : disks_) entry.second.check();
+  }
   void make_durable() {
     for (auto& entry : disks_) entry.second.make_durable();
   }

@@ -35,7 +35,11 @@ int at(fuse_req_t request, fuse_ino_t id) { return disk(request).inodes.at(id); 
 std::string path_of(int file) { return std::to_string(file); }
 int file_of(const fuse_file_info* info) { return static_cast<int>(info->fh); }
 
-void tell(fuse_req_t request, ssize_t result) { ::fuse_reply_err(request, result < 0 ? errno : 0); }
+void tell(fuse_req_t request, ssize_t result) {
+  const int error = result < 0 ? errno : 0;
+  if (error == EMFILE || error == ENFILE) disk(request).has_lacked_descriptors = true;
+  ::fuse_reply_err(request, error);
+}
 
 // True: the call was answered with an error, as the disk was told.
 bool refuses(fuse_req_t request, bool grows) {

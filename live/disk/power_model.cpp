@@ -10,14 +10,31 @@ using ChangeIndexes = std::vector<std::size_t>;
 
 std::uint64_t end_of(const DiskChange& write) { return write.offset + write.length; }
 
-// A resize that survives takes the earlier writes to its file with it.
+// The writes that may be lost. If a resize survives that cuts into earlier writes to its file, all
+// of those survive too.
 std::map<std::uint64_t, ChangeIndexes> cached_writes(std::span<const DiskChange> changes) {
   std::map<std::uint64_t, ChangeIndexes> files;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     if (changes[i].kind == DiskChange::Kind::write) files[changes[i].file].push_back(i);
-    if (changes[i].kind == DiskChange::Kind::resize) files.erase(changes[i].file);
+    const auto file = files.find(changes[i].file);
+    if (changes[i].kind != DiskChange::Kind::resize || file == files.end()) continue;
+    const auto is_cut = [&](std::size_t write) {
+      return changes[i].offset < end_of(changes[write]) &&
+             changes[write].offset < end_of(changes[i]);
+    };
+    if (std::ranges::any_of(file->second, is_cut)) files.erase(file);
   }
   return files;
+}
+
+// Only the writes after the file's last resize can leave it with another size.
+ChangeIndexes since_last_resize(std::span<const DiskChange> changes,
+                                const std::map<std::uint64_t, std::size_t>& last_resizes,
+                                ChangeIndexes writes) {
+  const auto resize = last_resizes.find(changes[writes.front()].file);
+  if (resize != last_resizes.end())
+    std::erase_if(writes, [&](std::size_t write) { return write < resize->second; });
+  return writes;
 }
 
 // A size that the file has had, or a page boundary that a write has crossed while extending it.
@@ -67,7 +84,8 @@ DiskLoss count_loss(std::span<const DiskChange> changes, const PowerOutcome& out
     if (change.kind == DiskChange::Kind::write) loss.bytes += change.length;
   }
   const auto within_size = [&](std::size_t change, std::uint64_t offset, std::uint64_t length) {
-    const std::uint64_t size = outcome.sizes.at(changes[change].file);
+    const auto drawn = outcome.sizes.find(changes[change].file);
+    const std::uint64_t size = drawn == outcome.sizes.end() ? offset + length : drawn->second;
     return std::min(offset + length, size) - std::min(offset, size);
   };
   std::map<std::size_t, std::uint64_t> surviving;
@@ -99,14 +117,19 @@ PowerOutcome draw_power_outcome(std::span<const DiskChange> changes, std::size_t
   if (!loses_all && random.chance({1, 3})) {
     outcome.kept = committed + random.below(changes.size() - committed + 1);
   }
+  std::map<std::uint64_t, std::size_t> last_resizes;
+  for (std::size_t i = 0; i < outcome.kept; ++i) {
+    if (changes[i].kind == DiskChange::Kind::resize) last_resizes[changes[i].file] = i;
+  }
   for (const auto& [file, writes] : cached_writes(changes.first(outcome.kept))) {
+    const ChangeIndexes latest = since_last_resize(changes, last_resizes, writes);
     if (loses_all) {
-      outcome.sizes[file] = changes[writes.front()].size_before;
+      if (!latest.empty()) outcome.sizes[file] = changes[latest.front()].size_before;
       for (const std::size_t i : writes) {
         outcome.lost.push_back({i, changes[i].offset, changes[i].length});
       }
     } else {
-      outcome.sizes[file] = draw_size(changes, writes, random);
+      if (!latest.empty()) outcome.sizes[file] = draw_size(changes, latest, random);
       draw_pages(changes, writes, random, outcome.lost);
     }
   }

@@ -53,7 +53,7 @@ struct DiskLoss {
 struct PowerOutcome {
   std::size_t kept = 0;         // the changes from this index on are undone, the latest first
   std::vector<LostRange> lost;  // parts of earlier writes to revert, the latest first
-  std::map<std::uint64_t, std::uint64_t> sizes;  // the final sizes of those writes' files
+  std::map<std::uint64_t, std::uint64_t> sizes;  // of their files, unless a later resize survives
   DiskLoss loss;
 };
 

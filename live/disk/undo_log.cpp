@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <limits>
 
 #include "harness/errors.hpp"
 
@@ -15,6 +16,9 @@ namespace {
 
 // Linux writes back what has been dirty for this long.
 constexpr std::chrono::seconds writeback_age{30};
+
+// Removing more than this at once is not undone, since the bytes would have to stay in memory.
+constexpr off_t max_removed_bytes = off_t{256} << 20;
 
 ino_t inode_number(int file) {
   struct stat about {};
@@ -102,7 +106,18 @@ ssize_t UndoLog::write_durably(int file, const char* bytes, std::size_t size, of
   return written;
 }
 
+bool UndoLog::sync_before_large_removal(int file, off_t offset, off_t length) {
+  struct stat about {};
+  if (::fstat(file, &about) != 0 || std::min(length, about.st_size - offset) <= max_removed_bytes)
+    return false;
+  note_attributes(file);
+  sync(file, SyncScope::all);
+  return true;
+}
+
 int UndoLog::truncate(int file, off_t size) {
+  if (sync_before_large_removal(file, size, std::numeric_limits<off_t>::max()))
+    return ::ftruncate(file, size);
   const std::lock_guard lock(mutex_);
   struct stat about {};
   if (::fstat(file, &about) != 0) return -1;
@@ -117,6 +132,8 @@ int UndoLog::truncate(int file, off_t size) {
 }
 
 int UndoLog::clear(int file, int mode, off_t offset, off_t length) {
+  if (sync_before_large_removal(file, offset, length))
+    return ::fallocate(file, mode, offset, length);
   const std::lock_guard lock(mutex_);
   if (!record_change(DiskChange::Kind::resize, file, offset, offset + length)) return -1;
   const int result = ::fallocate(file, mode, offset, length);

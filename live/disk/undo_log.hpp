@@ -105,6 +105,8 @@ class UndoLog {
     std::uint64_t data = 0, all = 0;
   };
 
+  // Returns whether removing this range is too large to undo, and then syncs the file.
+  bool sync_before_large_removal(int file, off_t offset, off_t length);
   // Logs a change and saves the bytes that it is about to overwrite. Returns false on failure.
   bool record_change(DiskChange::Kind kind, int file, off_t offset, off_t end);
   EntryLocation location_of(int folder, const char* name) const;

@@ -216,7 +216,11 @@ std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& rec
   if (record.nodes.size() != 1 || !is_about_replicas) {
     return pitfall == lost_words && !record.nodes.empty() && record.faults.empty() ? "" : pitfall;
   }
-  if (had("power")) return "A power failure loses writes that were acknowledged before an fsync.";
+  const bool has_lost_writes = std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+    return fault.started <= until && std::ranges::any_of(fault.evidence, shows_lost_writes);
+  });
+  if (had("power") && (has_lost_writes || !had("disk")))
+    return "A power failure loses writes that were acknowledged before an fsync.";
   if (had("disk"))
     return "A write may have been acknowledged although storing it had failed, or the system may "
            "have taken a disk error for missing data.";

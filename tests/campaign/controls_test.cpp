@@ -26,6 +26,7 @@ struct MockRun {
   int number = 0;  // from 1, in the order of starting
   bool is_fast = false, is_trapped = false, is_stalled = false, has_kill = false;
   bool has_faults = false, traps_waits = false;
+  Duration duration{};
 };
 // Returns the crash that the run shows, or nothing.
 using MockBug = std::function<std::string(const MockRun&)>;
@@ -58,7 +59,8 @@ class MockSystem final : public Runner {
     const std::string crash =
         bug_({++runs_, instruments.fast_clocks, instruments.stalls,
               std::ranges::count(kinds, "stall") > 0, std::ranges::count(kinds, "kill-one") > 0,
-              !kinds.empty(), own_backend_options(record.plan).boolean("trap_waits", false)});
+              !kinds.empty(), own_backend_options(record.plan).boolean("trap_waits", false),
+              plan.duration});
     trial.folder = "runs/mock";
     RunResult& result = trial.result;
     result.operations["write"] = {1, 0, 0};
@@ -372,6 +374,17 @@ TEST(ControlRuns, rule_out_trapped_waits_unless_a_finding_needs_the_faults) {
   EXPECT_EQ(verdict_if([](const MockRun& run) { return run.traps_waits && run.has_faults; }),
             Validity::invalid);
   EXPECT_EQ(verdict_if([](const MockRun&) { return true; }), Validity::invalid);
+}
+
+TEST(ControlRuns, last_as_long_as_a_run_that_was_extended) {
+  MockSystem system(mock_plan("duration_ms = 10000"), [](const MockRun& run) {
+    return run.is_fast && (run.number == 1 || run.duration >= std::chrono::seconds(14)) ? "x" : "";
+  });
+  Trial trial = instrumented_run(system, true, {"kill-one", "stall"});
+  trial.run.record.ready = std::chrono::seconds(1);
+  trial.run.record.main_ended = std::chrono::seconds(15);
+  ControlRuns(system, {}).review(trial);
+  EXPECT_EQ(trial.result.validity, Validity::unknown);
 }
 
 TEST(ControlRuns, remove_the_warning_that_they_are_pending) {

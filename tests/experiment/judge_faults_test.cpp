@@ -185,6 +185,15 @@ TEST(JudgeFaults, a_node_that_died_and_stays_dead_is_unknown_one_that_runs_again
   EXPECT_EQ(first_gap(record), "node n2 was not running at the end (stopped)");
 }
 
+TEST(NamedKinds, must_be_injected_in_a_live_run_of_the_users_system) {
+  RunRecord record = finished_run();
+  record.plan.target = "./target.toml";
+  record.plan.faults = {"partition", "kill-one"};
+  EXPECT_EQ(judge_faults(record).validity, Validity::valid);
+  record.plan.faults.emplace_back("kill-all");
+  EXPECT_EQ(first_gap(record), "kill-all was requested, but the run ended before it was injected");
+}
+
 TEST(FaultParameters, get_a_warning_if_no_chosen_kind_has_them) {
   const auto warning = [](const std::string& faults) {
     return unused_fault_parameter(

@@ -69,6 +69,21 @@ TEST(Schedule, EachFamilyStrikesAtLeastFiveTimesInThirtySeconds) {
   }
 }
 
+TEST(Schedule, DrawsEachRequiredKindBeforeAnyRepeats) {
+  FaultStreamOptions disk = family("disk", "disk-slow");
+  disk.required_kinds = {"disk-slow", "disk-error", "disk-full"};
+  for (const char* kind : {"disk-error", "disk-full"})
+    disk.choices.push_back({"", kind, {}, {}, {}, {}});
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    std::vector<std::string> kinds;
+    for (const Done& one : carry_out(random_schedule({disk}, Random(seed)), {}, seconds(60))) {
+      if (one.f.starts_with("start-")) kinds.push_back(fault_order_from(one.value).kind);
+    }
+    ASSERT_GE(kinds.size(), 3U);
+    EXPECT_EQ(std::set(kinds.begin(), kinds.begin() + 3).size(), 3U) << seed;
+  }
+}
+
 TEST(Schedule, AFamilyAlternatesButFamiliesOverlap) {
   const GeneratorPtr schedule = random_schedule(
       {family("partition", "partition-one"), family("kill", "kill-one")}, Random(7));

@@ -23,7 +23,7 @@ namespace {
 using FileTree = std::map<std::string, std::string>;  // contents by path
 
 struct ReferenceDisk {
-  // Every content that a file has had since it was last synced or resized, oldest first.
+  // Every content that a file has had since it was last synced, oldest first.
   using Versions = std::vector<std::string>;
   struct Moment {
     std::map<std::string, std::size_t> names;  // indexes into `files`
@@ -131,8 +131,7 @@ class LoggedFolder {
     ReferenceDisk::Versions& versions = ReferenceDisk::versions(reference.change(), path);
     if (size == versions.back().size()) return;
     reference.note_change(path, true);
-    versions = {versions.back()};
-    versions[0].resize(size);
+    for (std::string& version : versions) version.resize(size);
   }
   void sync(const std::string& path, SyncScope scope = SyncScope::all) {
     log_.sync(has(path) ? open(path).get() : root_.get(), scope);
@@ -267,6 +266,29 @@ TEST(UndoLog, can_undo_a_rename_until_the_directory_is_synced) {
     folder.sync(".");
   };
   EXPECT_EQ(outcomes_of("old", replace_and_sync), (std::set<FileTree>{{{"a", "new"}}}));
+}
+
+TEST(UndoLog, a_truncation_that_survives_does_not_sync_the_writes_before_it) {
+  const auto write_and_trim = [](LoggedFolder& folder) {
+    folder.write("a", "new", 0);
+    folder.truncate("a", 3);
+    folder.sync(".");
+  };
+  EXPECT_EQ(outcomes_of("old...", write_and_trim),
+            (std::set<FileTree>{{{"a", "old"}}, {{"a", "new"}}}));
+}
+
+TEST(UndoLog, truncates_a_huge_sparse_file_without_reading_it) {
+  const ScratchFolder folder;
+  const Descriptor root(::open(folder.path().c_str(), O_PATH | O_CLOEXEC));
+  const Descriptor descriptors(::open("/proc/self/fd", O_PATH | O_CLOEXEC));
+  const Descriptor file(::openat(root.get(), "log", O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  UndoLog log(BackingFolder(root.get(), descriptors.get()));
+  ASSERT_EQ(log.truncate(file.get(), off_t{1} << 40), 0);
+  ASSERT_EQ(log.truncate(file.get(), 3), 0);
+  Random random(1);
+  log.fail_power(random);
+  EXPECT_EQ(std::filesystem::file_size(folder.path() / "log"), 3U);
 }
 
 TEST(UndoLog, a_sync_does_not_cover_what_is_changed_while_it_runs) {
