@@ -28,6 +28,7 @@
 #include "experiment/shared_data.hpp"
 #include "experiment/status_watch.hpp"
 #include "experiment/targets.hpp"
+#include "experiment/untested_links.hpp"
 #include "experiment/varied_options.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/faults/roles.hpp"
@@ -322,6 +323,8 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
   observers.attach(progress, parts);
   CatchUpWatch catch_up(manifest, plan, !is_simulated && context.folder != nullptr);
   observers.attach(catch_up, parts);
+  UntestedLinks untested_links(manifest, plan);
+  observers.attach(untested_links, parts);
   StopOnCrash stop_on_crash(cluster);
   // Crashes end only runs that restart their nodes, so that stored simulations still replay.
   if (plan.stop_on_anomaly && manifest.failures.restarts &&
@@ -372,6 +375,7 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
   elections.note_in(record);
   progress.note_in(record);
   catch_up.note_in(record);
+  untested_links.note_in(record);
 
   // These steps build on the observers' results.
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();

@@ -41,7 +41,12 @@ std::set<std::string> families_asked_for(const RunRecord& record) {
 }
 
 std::string last_evidence(const FaultRecord& fault) {
-  return fault.evidence.empty() ? "no evidence" : evidence_words(fault);
+  if (fault.evidence.empty()) return "no evidence";
+  // A fault that damages files first kills the node, which is not the effect that is missing.
+  const std::string& last = fault.evidence.back().what;
+  return last.ends_with("its files are empty")
+             ? last + ", or `nemesis.disk.files` or the manifest selects none"
+             : evidence_words(fault);
 }
 
 // A swarm promises no family: each run has others.

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <functional>
 #include <limits>
-#include <ranges>
+#include <map>
 #include <set>
 
 #include "checkers/strings.hpp"
@@ -127,16 +127,29 @@ int settle_other_clients(Services& services, const live::ClientPreference& wish)
       "add `port` to x-faultrig, or `expose` to the service");
 }
 
+// Whether the innermost mount around an SQL database's data folder is a tmpfs.
 bool has_data_in_memory(const ServicePlan& service) {
-  const auto holds_data = [](std::string_view path) {
-    return strings::contains_any(path, {"/var/lib/postgresql", "/var/lib/mysql", "/bitnami"});
-  };
-  for (const auto& [setting, folders] : service.host_settings) {
-    if (setting == "Tmpfs" && std::ranges::any_of(folders.as_map() | std::views::keys, holds_data))
-      return true;
+  std::map<std::string, bool> is_in_memory;  // by mount point, so that an inner one comes later
+  for (const live::ServiceMount& mount : service.mounts)
+    is_in_memory[mount.to] = mount.is_in_memory;
+  for (const auto& [setting, tmpfs] : service.host_settings) {
+    if (setting != "Tmpfs") continue;
+    for (const auto& [path, options] : tmpfs.as_map())
+      is_in_memory[live::normal_container_path(path)] = true;
   }
-  return std::ranges::any_of(service.mounts, [&](const live::ServiceMount& mount) {
-    return mount.is_in_memory && holds_data(mount.to);
+  std::vector<std::string> folders = {"/var/lib/postgresql/data", "/var/lib/mysql",
+                                      "/bitnami/postgresql", "/bitnami/mysql", "/bitnami/mariadb"};
+  for (const auto& [name, value] : service.environment) {
+    if (name == "PGDATA") folders = {value};
+  }
+  return std::ranges::any_of(folders, [&](const std::string& folder) {
+    bool is_lost = false;
+    for (const auto& [path, is_tmpfs] : is_in_memory) {
+      // A mount of /var or /var/lib does not show that the service is a database.
+      if ((folder + "/").starts_with(path + "/"))
+        is_lost = is_tmpfs && !std::string("/var/lib").starts_with(path);
+    }
+    return is_lost;
   });
 }
 
@@ -146,9 +159,10 @@ void spare_databases_in_memory(Services& services, const RunPlan& plan) {
   const bool chooses_targets = std::ranges::any_of(plan.fault_options, has_targets) ||
                                std::ranges::any_of(plan.fault_script, has_targets);
   for (ServicePlan& service : services.plans) {
-    if (!service.is_database || service.is_spared || !has_data_in_memory(service)) continue;
-    service.is_spared =
-        live::tests_application(services) && !service.asks_for_faults && !chooses_targets;
+    if (service.is_job || service.is_spared || !has_data_in_memory(service)) continue;
+    service.is_spared = live::tests_application(services) &&
+                        !strings::is_among(service.name, services.wish.ask) &&
+                        !service.asks_for_faults && !chooses_targets;
     services.notes.push_back(fmt::format(
         "{}:{}: {} keeps its data in a tmpfs, {}; give it a volume to test its restarts",
         service.place.file, service.place.line, service.name,
@@ -184,6 +198,7 @@ TargetManifest manifest_of_services(const Services& services) {
     service.always_restarts = plan.always_restarts;
     service.is_spared = plan.is_spared;
     service.depends_on = live::callees_of(services, plan);
+    service.may_call_any = !plan.is_database;
   }
   return manifest;
 }

@@ -205,6 +205,7 @@ struct Service {
   TargetManifest node;           // how to run a replica; empty for a compose file
   bool always_restarts = false;  // a compose file says so, and it is therefore no job
   bool is_spared = false;        // no fault targets its replicas, though its links may be disturbed
+  bool may_call_any = false;     // `depends_on` was inferred from a compose file, and may lack some
 };
 
 // These parse a manifest. They throw UsageError with the file, line, column and closest known key.

@@ -77,7 +77,8 @@ Supervisor::Supervisor(Cluster& cluster, const TargetManifest& manifest, const R
     for (const Service& service : manifest.services) {
       if (replicas_among({name}, service.name).empty()) continue;
       node.is_service = true;
-      node.has_dependencies = !service.depends_on.empty();
+      node.has_dependencies =
+          !service.depends_on.empty() || (service.may_call_any && is_application(manifest));
       // Others may depend on a service without a port, but only for the order of their starts.
       const bool takes_no_calls = !service.gets_clients && !service.node.ready_when_port_accepts &&
                                   service.node.failures.restarts;

@@ -67,29 +67,38 @@ void add_needs(const Services& services, const ServicePlan& plan, std::set<std::
   }
 }
 
-// A database, or a ready-made server such as a broker. It calls no other service, so calls to it
-// form no cycle.
-bool is_backend(const Services& services, const ServicePlan& plan) {
-  if (plan.is_job || !plan.needs.empty()) return false;
-  const auto is_related = [&](const ServicePlan& other) {
-    return names_service(plan, other) || (is_asked(services, other) && has_same_image(plan, other));
-  };
-  return plan.is_database || (!plan.build && !is_asked(services, plan) &&
-                              std::ranges::none_of(services.plans, is_related));
+bool may_call(const ServicePlan& plan, const ServicePlan& other) {
+  return std::ranges::count(plan.needs, other.name, &ServiceDependency::service) > 0 ||
+         (!plan.is_database && names_service(plan, other));
 }
 
+// Whether calls may lead from one service to the other. `seen` has the services visited so far.
+bool may_reach(const Services& services, const ServicePlan& from, const ServicePlan& to,
+               std::set<std::string>& seen) {
+  return &from == &to || std::ranges::any_of(services.plans, [&](const ServicePlan& next) {
+    return !seen.contains(next.name) && may_call(from, next) && seen.insert(next.name).second &&
+           may_reach(services, next, to, seen);
+  });
+}
+
+// Services that name each other are peers, and so are those that the clients use.
 std::vector<std::string> stated_callees(const Services& services, const ServicePlan& plan) {
   std::vector<std::string> callees;
-  std::set<std::string> seen;
-  add_needs(services, plan, seen, callees);
-  if (plan.is_database) return callees;
+  std::set<std::string> needed;
+  add_needs(services, plan, needed, callees);
   for (const ServicePlan& other : services.plans) {
-    if (!seen.contains(other.name) && !has_same_image(plan, other) && names_service(plan, other) &&
-        is_backend(services, other)) {
+    std::set<std::string> seen;
+    if (!plan.is_database && !needed.contains(other.name) &&
+        (other.is_database || !is_asked(services, other)) && names_service(plan, other) &&
+        !may_reach(services, other, plan, seen)) {
       callees.push_back(other.name);
     }
   }
   return callees;
+}
+
+bool has_proxy_image(const ServicePlan& plan) {
+  return strings::contains_any(plan.image, {"nginx", "haproxy", "traefik", "caddy", "envoy"});
 }
 
 }  // namespace
@@ -119,13 +128,18 @@ bool tests_application(const Services& services) {
 
 std::vector<std::string> callees_of(const Services& services, const ServicePlan& plan) {
   std::vector<std::string> callees = stated_callees(services, plan);
-  if (!callees.empty() || plan.is_database || !tests_application(services)) return callees;
+  if (!callees.empty() || plan.is_database || has_proxy_image(plan) || !tests_application(services))
+    return callees;
   // The host names are in its source code, then.
   const bool is_own = plan.build || std::ranges::any_of(services.plans, [&](const auto& other) {
                         return is_asked(services, other) && has_same_image(plan, other);
                       });
-  for (const ServicePlan& other : services.plans) {
-    if (is_own && other.is_database && is_backend(services, other)) callees.push_back(other.name);
+  for (const ServicePlan& database : services.plans) {
+    if (!database.is_database || database.is_job || !database.needs.empty()) continue;
+    const auto uses_it = [&](const ServicePlan& user) {
+      return !user.is_job && may_call(user, database);
+    };
+    if (is_own || std::ranges::none_of(services.plans, uses_it)) callees.push_back(database.name);
   }
   return callees;
 }

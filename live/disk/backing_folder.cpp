@@ -78,11 +78,12 @@ bool BackingFolder::copy(int removed, const std::string& path) const {
                        ? ::symlinkat(link_target(removed, "").c_str(), root_, name)
                        : ::mknodat(root_, name, (about.st_mode & S_IFMT) | S_IRWXU, about.st_rdev);
   if (made != 0) return false;
-  if (S_ISREG(about.st_mode)) {
+  if (S_ISREG(about.st_mode) || S_ISDIR(about.st_mode)) {
+    const bool is_file = S_ISREG(about.st_mode);
     const std::string source = std::to_string(removed);
     const Descriptor from(::openat(descriptors_, source.c_str(), O_RDONLY | O_CLOEXEC));
-    const Descriptor to(::openat(root_, name, O_WRONLY | O_CLOEXEC));
-    if (!copy_bytes(from.get(), to.get())) return false;
+    const Descriptor to(::openat(root_, name, (is_file ? O_WRONLY : O_RDONLY) | O_CLOEXEC));
+    if (is_file && !copy_bytes(from.get(), to.get())) return false;
     copy_extended_attributes(from.get(), to.get());
   }
   // This fails only for an owner whom our user namespace does not know.

@@ -25,6 +25,23 @@ void Reservations::release(int file) {
   if (::fstat(file, &about) != 0) return;
   const std::lock_guard lock(mutex_);
   ends_.erase(about.st_ino);
+  allocated_.erase(about.st_ino);
+}
+
+void Reservations::allocate(int file, off_t length) {
+  struct stat about {};
+  if (::fstat(file, &about) != 0) return;
+  const std::lock_guard lock(mutex_);
+  off_t& allocated = allocated_[about.st_ino];
+  allocated = std::clamp<off_t>(allocated + length, 0, about.st_size);
+}
+
+void Reservations::add_blocks(struct stat& about) {
+  const std::lock_guard lock(mutex_);
+  const auto allocated = allocated_.find(about.st_ino);
+  if (allocated == allocated_.end() || !S_ISREG(about.st_mode)) return;
+  const off_t bytes = std::min(allocated->second, about.st_size);
+  about.st_blocks = std::max(about.st_blocks, (bytes + S_BLKSIZE - 1) / S_BLKSIZE);
 }
 
 bool Reservations::needs_space(int file, off_t end) {

@@ -1,6 +1,7 @@
 // What a node's disk holds, which faults are active on it, and what it has counted.
 #pragma once
 
+#include <sys/stat.h>
 #include <sys/types.h>
 
 #include <atomic>
@@ -16,7 +17,7 @@
 
 namespace faultrig::live {
 
-// The space that fallocate(2) has reserved beyond the ends of files. Thread-safe.
+// The space that fallocate(2) has reserved. Thread-safe.
 class Reservations {
  public:
   // Records that the file has space reserved up to the offset `end`. It allocates nothing itself.
@@ -25,10 +26,14 @@ class Reservations {
   void release(int file);
   // Whether the file needs more space in order to reach to `end`.
   bool needs_space(int file, off_t end);
+  // Space within a file stays a hole here. These keep count of it, so that `st_blocks` includes it.
+  // A negative length frees space.
+  void allocate(int file, off_t length);
+  void add_blocks(struct stat& about);
 
  private:
   std::mutex mutex_;
-  std::map<ino_t, off_t> ends_;
+  std::map<ino_t, off_t> ends_, allocated_;
 };
 
 struct DiskState {

@@ -77,16 +77,17 @@ int at_site(fuse_req_t request, const std::string& operation, const std::string&
 // --- Directory entries ---
 
 // Looks up an entry. If it does not exist, the result's inode number is 0 and errno is set.
-fuse_entry_param entry_of(Inodes& inodes, fuse_ino_t folder, const char* name) {
+fuse_entry_param entry_of(DiskState& state, fuse_ino_t folder, const char* name) {
   fuse_entry_param entry{};
   entry.attr_timeout = entry.entry_timeout = remembered_s;
-  entry.ino = inodes.look_up(folder, name, entry.attr);
+  entry.ino = state.inodes.look_up(folder, name, entry.attr);
+  if (entry.ino != 0) state.reservations.add_blocks(entry.attr);
   return entry;
 }
 
 void reply_entry(fuse_req_t request, fuse_ino_t folder, const char* name) {
   Inodes& inodes = disk(request).inodes;
-  const fuse_entry_param entry = entry_of(inodes, folder, name);
+  const fuse_entry_param entry = entry_of(disk(request), folder, name);
   if (entry.ino == 0) return tell(request, -1);
   if (::fuse_reply_entry(request, &entry) != 0) inodes.forget(entry.ino, 1);
 }
@@ -141,6 +142,7 @@ void make_link(fuse_req_t request, const char* target, fuse_ino_t folder, const 
 }
 
 void name_again(fuse_req_t request, fuse_ino_t id, fuse_ino_t folder, const char* name) {
+  if (refuses(request, false)) return;
   const std::string path = path_of(at(request, id));
   reply_created(request, folder, name, 0, [&](int place) {
     return ::linkat(AT_FDCWD, path.c_str(), place, name, AT_SYMLINK_FOLLOW);
@@ -176,6 +178,7 @@ void read_link(fuse_req_t request, fuse_ino_t id) {
 void reply_attributes(fuse_req_t request, fuse_ino_t id) {
   struct stat about {};
   if (::fstat(at(request, id), &about) != 0) return tell(request, -1);
+  disk(request).reservations.add_blocks(about);
   ::fuse_reply_attr(request, &about, remembered_s);
 }
 
@@ -293,7 +296,7 @@ void create_file(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t
     file = Descriptor(::openat(state.inodes.at(folder), name, flags | O_NOFOLLOW));
   }
   if (begin(request, std::move(file), info, made == 0) != 0) return tell(request, -1);
-  const fuse_entry_param entry = entry_of(state.inodes, folder, name);
+  const fuse_entry_param entry = entry_of(state, folder, name);
   if (entry.ino == 0) tell(request, -1);
   if (entry.ino != 0 && ::fuse_reply_create(request, &entry, info) == 0) return;
   ::close(file_of(info));
@@ -385,7 +388,13 @@ void write_data(fuse_req_t request, fuse_ino_t id, const char* bytes, std::size_
 
 int allocate_range(DiskState& state, int file, int mode, off_t offset, off_t length) {
   if ((mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0) {
-    return state.log.clear(file, mode, offset, length);
+    if (state.log.clear(file, mode, offset, length) != 0) return -1;
+    if ((mode & FALLOC_FL_PUNCH_HOLE) != 0) {
+      state.reservations.allocate(file, -length);
+    } else {
+      state.reservations.reserve(file, offset + length);
+    }
+    return 0;
   }
   if ((mode & FALLOC_FL_KEEP_SIZE) != 0) {
     if (::fallocate(file, mode, offset, length) != 0) return -1;
@@ -394,7 +403,9 @@ int allocate_range(DiskState& state, int file, int mode, off_t offset, off_t len
   }
   struct stat about {};
   if (::fstat(file, &about) != 0) return -1;
-  return offset + length > about.st_size ? state.log.truncate(file, offset + length) : 0;
+  if (offset + length > about.st_size && state.log.truncate(file, offset + length) != 0) return -1;
+  state.reservations.allocate(file, length);
+  return 0;
 }
 
 void allocate(fuse_req_t request, fuse_ino_t, int mode, off_t offset, off_t length,

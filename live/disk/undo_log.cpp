@@ -149,7 +149,10 @@ int UndoLog::create(int folder, const char* name, const std::function<int()>& ma
   const std::lock_guard lock(mutex_);
   const int result = make();
   if (result < 0) return result;
-  note_inode(inode_number(folder, name), SyncScope::data);
+  struct stat about {};
+  (void)!::fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW);
+  const bool is_link = !S_ISDIR(about.st_mode) && about.st_nlink > 1;
+  note_inode(about.st_ino, is_link ? SyncScope::all : SyncScope::data);
   add({.what = {}, .to = location_of(folder, name)});
   return result;
 }
@@ -283,6 +286,10 @@ void UndoLog::restore_bytes(const Change& change, std::uint64_t offset, std::uin
 }
 
 void UndoLog::undo_contents(const PowerOutcome& outcome) {
+  std::map<int, struct stat> before;  // undoing a write is not a modification
+  for (const auto& [inode, held] : files_) {
+    if (const auto file = held.lock()) (void)!::fstat(file->get(), &before[file->get()]);
+  }
   for (std::size_t i = changes_.size(); i-- > outcome.kept;) {
     const Change& change = changes_[i];
     if (change.what.kind == DiskChange::Kind::entry) continue;
@@ -293,6 +300,10 @@ void UndoLog::undo_contents(const PowerOutcome& outcome) {
     restore_bytes(changes_[range.change], range.offset, range.length);
   }
   for (const auto& [file, size] : outcome.sizes) restore_size(files_.at(file).lock()->get(), size);
+  for (const auto& [file, about] : before) {
+    const timespec times[] = {about.st_atim, about.st_mtim};
+    (void)!::futimens(file, times);
+  }
 }
 
 void UndoLog::undo_entry(const Change& change, BackingFolder::Copies& copies) const {

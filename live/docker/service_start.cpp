@@ -99,7 +99,7 @@ void ServiceStart::poll_member(Member& member) {
     if (!is_job || is_awaited_healthy(member)) poll_health(member);
     return;
   }
-  member.has_exited = true;
+  if (!member.first_exit) member.first_exit = steady_clock::now();
   const bool has_finished = status.how == "exit 0" && !member.is_server;
   member.is_done = has_finished && (is_job || !member.service->always_restarts);
   member.is_healthy = has_finished;  // if it is not done, it is a worker between two batches
@@ -148,7 +148,12 @@ void ServiceStart::poll_health(Member& member) {
   const HealthCheck& check = member.check;
   if (check.is_off || check.command.empty()) {
     reject_wait_without_health_check(member);
-    member.is_healthy = true;
+    // This attempt may yet fail for lack of another service. If they all do, the run says why.
+    constexpr std::chrono::seconds min_uptime{1}, max_retry_time{10};
+    const auto now = steady_clock::now();
+    member.is_healthy = !member.service->restarts || member.is_server ||
+                        now - member.started_at >= (member.first_exit ? 2 : 1) * min_uptime ||
+                        now - member.first_exit.value_or(now) >= max_retry_time;
     return;
   }
   if (!member.pending_check.valid()) {
@@ -237,7 +242,7 @@ std::vector<Connectivity::Broken> ServiceStart::missing() const {
     } else if (member.own != nullptr) {
       why = "the job has not finished; " + last_output_of(member);
     } else if (!member.is_healthy && member.check.command.empty()) {
-      why = member.has_exited ? "it keeps exiting" : "it has only just started";
+      why = member.first_exit ? "it keeps exiting" : "it has only just started";
     } else if (!member.is_healthy) {
       why = "its health check has not passed: " + last_line_of(member.check_output);
     }

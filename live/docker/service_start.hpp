@@ -57,7 +57,7 @@ class ServiceStart {
     bool is_server = false;
     bool is_started = false;
     bool is_healthy = false;
-    bool has_exited = false;
+    std::optional<std::chrono::steady_clock::time_point> first_exit = {};
     bool is_done = false;   // a job that did its work
     int failed_starts = 0;  // in a row, for lack of a program or a module
     std::chrono::steady_clock::time_point started_at = {};

@@ -216,12 +216,16 @@ std::string likely_cause_in_run(const std::string& pitfall, const RunRecord& rec
   if (record.nodes.size() != 1 || !is_about_replicas) {
     return pitfall == lost_words && !record.nodes.empty() && record.faults.empty() ? "" : pitfall;
   }
+  const bool had_disk_errors = std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+    return fault.took_effect && fault.started <= until &&
+           (fault.kind == "disk-error" || fault.kind == "disk-full");
+  });
   const bool has_lost_writes = std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
     return fault.started <= until && std::ranges::any_of(fault.evidence, shows_lost_writes);
   });
-  if (had("power") && (has_lost_writes || !had("disk")))
+  if (had("power") && (has_lost_writes || !had_disk_errors))
     return "A power failure loses writes that were acknowledged before an fsync.";
-  if (had("disk"))
+  if (had_disk_errors)
     return "A write may have been acknowledged although storing it had failed, or the system may "
            "have taken a disk error for missing data.";
   // A queue loses elements at many times, and few of them are shown.

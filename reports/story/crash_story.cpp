@@ -149,13 +149,12 @@ std::vector<std::string> crash_warnings(const RunRecord& record) {
   });
   for (const Crash& traceback : tracebacks) {
     // A compose file's services may have been restarted unseen until then.
-    const bool is_from_start = traceback.exit.empty() && traceback.count == 1 &&
-                               names_compose_file(record.plan.target) &&
-                               traceback.at <= record.ready;
+    const bool is_from_start = traceback.exit.empty() && names_compose_file(record.plan.target) &&
+                               traceback.at - std::chrono::seconds(1) <= record.ready;
     warnings.push_back(
         fmt::format("{} logged {} and {}, first at {}: {}", listed(traceback.nodes),
                     counted(static_cast<std::uint64_t>(traceback.count), "traceback"),
-                    is_from_start                ? "then became ready"
+                    is_from_start                ? "kept running or was restarted"
                     : traceback.exit.empty()     ? "kept running"
                     : traceback.nodes.size() > 1 ? "at least one exited soon after"
                                                  : "exited soon after",

@@ -106,6 +106,22 @@ TEST(ComposeTarget, an_application_may_be_named_after_its_database_or_use_any_se
   EXPECT_EQ(find_service(manifest, "web")->depends_on, Names{});
 }
 
+TEST(ComposeTarget, finds_calls_behind_a_proxy_and_to_own_services_but_not_among_peers) {
+  const TargetManifest manifest = target_of(asks_api + R"(services:
+  db: {image: postgres}
+  api: {image: nginx, depends_on: [shop]}
+  shop: {image: shop}
+  worker: {image: shop, command: [work, 'http://s1:80']}
+  s1: {image: shop, environment: {PEERS: 's2:80'}}
+  s2: {image: shop, environment: {PEERS: 's1:80'}})")
+                                      .manifest;
+  using Names = std::vector<std::string>;
+  EXPECT_EQ(find_service(manifest, "api")->depends_on, Names{"shop"});
+  EXPECT_EQ(find_service(manifest, "shop")->depends_on, Names{"db"});
+  EXPECT_EQ(find_service(manifest, "worker")->depends_on, Names{"s1"});
+  EXPECT_EQ(std::ranges::count(find_service(manifest, "s1")->depends_on, "s2"), 0);
+}
+
 TEST(ComposeTarget, an_applications_database_in_a_tmpfs_is_spared) {
   const auto is_spared = [](const std::string& db, const RunPlan& plan = {}) {
     const std::string text =
@@ -113,7 +129,9 @@ TEST(ComposeTarget, an_applications_database_in_a_tmpfs_is_spared) {
     return find_service(target_of(text, plan).manifest, "db")->is_spared;
   };
   EXPECT_TRUE(is_spared("tmpfs: [/var/lib/postgresql/data]"));
-  EXPECT_FALSE(is_spared("tmpfs: [/run/postgresql, /tmp]"));
+  EXPECT_TRUE(is_spared("tmpfs: [/pg], environment: {PGDATA: /pg/data}"));
+  EXPECT_FALSE(is_spared("tmpfs: [/run/postgresql, /tmp, /var/lib/postgresql/stats]"));
+  EXPECT_FALSE(is_spared("tmpfs: [/var/lib/postgresql], volumes: [/var/lib/postgresql/data]"));
   EXPECT_FALSE(is_spared("tmpfs: [/var/lib/postgresql], x-faultrig: {faults: true}"));
   EXPECT_FALSE(is_spared("tmpfs: [/var/lib/postgresql]",
                          read_plan("run.target = 'compose.yaml'\nnemesis.faults = ['pause']\n"

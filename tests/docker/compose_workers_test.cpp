@@ -97,6 +97,15 @@ TEST_F(ComposeWorkers, one_that_always_restarts_is_no_job) {
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 
+TEST_F(ComposeWorkers, a_call_that_gets_no_link_fault_is_named) {
+  const Result result =
+      run_shop(std::string(steady_worker) + R"(  queue: {image: "shop:1", command: httpd -f -h /www}
+  poller: {image: "shop:1", command: sh -c 'while sleep 0.1; do wget -qO- queue/x 2>/tmp/error; done'}
+)",
+               {"--faults", "link"});
+  EXPECT_TRUE(says(result.output, "poller and queue exchanged packets, but no link fault"));
+}
+
 TEST_F(ComposeWorkers, a_wrong_port_is_named_before_the_timeout) {
   const Result result = run_shop(steady_worker, {"--set", "client.port=81", "--ready", "13s"});
   EXPECT_EQ(result.exit_code, 3) << result.output;

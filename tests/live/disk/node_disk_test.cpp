@@ -9,6 +9,7 @@
 #include <sys/syscall.h>
 #include <sys/vfs.h>
 #include <sys/wait.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <array>
@@ -145,6 +146,45 @@ TEST_F(NodeDiskTest, has_room_in_reserved_space_when_full) {
     EXPECT_EQ(::pwrite(log.get(), "x", 1, 8192), -1);
     ASSERT_EQ(::ftruncate(log.get(), 0), 0);
     EXPECT_EQ(::pwrite(log.get(), "x", 1, 0), -1) << "truncation frees the space";
+  });
+}
+
+TEST_F(NodeDiskTest, counts_the_space_of_every_kind_of_fallocate) {
+  with_disk([&](NodeDisk& disk) {
+    const Descriptor log(::open(file("log").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    ASSERT_EQ(::fallocate(log.get(), 0, 0, 1 << 20), 0);
+    struct stat about {};
+    ASSERT_EQ(::fstat(log.get(), &about), 0);
+    EXPECT_EQ(about.st_blocks, 2048);
+    if (::fallocate(log.get(), FALLOC_FL_ZERO_RANGE | FALLOC_FL_KEEP_SIZE, 1 << 20, 4096) != 0) {
+      ASSERT_EQ(errno, EOPNOTSUPP) << "only the host's file system may lack it";
+      return;
+    }
+    disk.set({{}, true, false});
+    EXPECT_EQ(::pwrite(log.get(), "x", 1, 1 << 20), 1);
+  });
+}
+
+TEST_F(NodeDiskTest, keeps_times_and_attributes_when_it_undoes_changes) {
+  with_disk([&](NodeDisk& disk) {
+    const auto long_ago = std::filesystem::file_time_type::clock::now() - std::chrono::hours(1);
+    std::filesystem::create_directory(file("old"));
+    const bool has_attributes = ::setxattr(file("old").c_str(), "user.a", "1", 1, 0) == 0;
+    append(file("log"), "x", true);
+    int restored = 0;
+    for (int round = 0; round < 40 && restored == 0; ++round) {
+      if (std::filesystem::create_directory(file("old")))
+        (void)!::setxattr(file("old").c_str(), "user.a", "1", 1, 0);
+      disk.make_durable();
+      append(file("log"), "y", false);
+      std::filesystem::last_write_time(file("log"), long_ago);
+      std::filesystem::remove(file("old"));
+      disk.fail_power();
+      EXPECT_EQ(std::filesystem::last_write_time(file("log")), long_ago);
+      restored += std::filesystem::exists(file("old")) ? 1 : 0;
+    }
+    ASSERT_EQ(restored, 1);
+    EXPECT_EQ(::getxattr(file("old").c_str(), "user.a", nullptr, 0), has_attributes ? 1 : -1);
   });
 }
 

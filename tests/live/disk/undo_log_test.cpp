@@ -291,6 +291,17 @@ TEST(UndoLog, truncates_a_huge_sparse_file_without_reading_it) {
   EXPECT_EQ(std::filesystem::file_size(folder.path() / "log"), 3U);
 }
 
+TEST(UndoLog, only_fsync_of_a_file_commits_a_new_link_to_it) {
+  const auto outcomes_after = [](SyncScope scope) {
+    return outcomes_of("old", [&](LoggedFolder& folder) {
+      folder.link("a", "b");
+      folder.sync("a", scope);
+    });
+  };
+  EXPECT_EQ(outcomes_after(SyncScope::data).size(), 2U);
+  EXPECT_EQ(outcomes_after(SyncScope::all).size(), 1U);
+}
+
 TEST(UndoLog, a_sync_does_not_cover_what_is_changed_while_it_runs) {
   const auto outcomes = outcomes_of("", [](LoggedFolder& folder) {
     folder.write("a", "1", 0);
