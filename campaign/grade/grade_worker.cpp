@@ -102,7 +102,7 @@ class OneWork {
 
   // Unless `failure` is empty, this may remove the submission's build.
   std::string why_lab_is_at_fault(const std::string& failure) const {
-    const std::string why = why_command_is_wrong(lab_, failure);
+    std::string why = why_command_is_wrong(lab_, failure);
     if (!why.empty() || failure.empty() || program_ == nullptr || lacks_module(failure)) return why;
     return why_starter_fails_too(lab_, *program_, failure, submission_folder(order_.file),
                                  order_.control_group);

@@ -136,6 +136,10 @@ std::vector<std::string> callees_of(const Services& services, const ServicePlan&
                       });
   for (const ServicePlan& database : services.plans) {
     if (!database.is_database || database.is_job || !database.needs.empty()) continue;
+    const auto is_its_primary = [&](const ServicePlan& other) {
+      return other.is_database && names_service(database, other);
+    };
+    if (std::ranges::any_of(services.plans, is_its_primary)) continue;
     const auto uses_it = [&](const ServicePlan& user) {
       return !user.is_job && may_call(user, database);
     };
