@@ -100,7 +100,7 @@ TEST_F(ComposeWorkers, one_that_always_restarts_is_no_job) {
 TEST_F(ComposeWorkers, a_call_that_gets_no_link_fault_is_named) {
   const Result result =
       run_shop(std::string(steady_worker) + R"(  queue: {image: "shop:1", command: httpd -f -h /www}
-  poller: {image: "shop:1", command: sh -c 'while sleep 0.1; do wget -qO- queue/x 2>/tmp/error; done'}
+  poller: {image: "shop:1", command: sh -c 'while sleep 0.1; do wget -qO- queue/x 2>/tmp/e; done'}
 )",
                {"--faults", "link"});
   EXPECT_TRUE(says(result.output, "poller and queue exchanged packets, but no link fault"));
