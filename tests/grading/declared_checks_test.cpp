@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <string>
 
+#include "campaign/grade/go_build.hpp"
 #include "campaign/grade/seed_result.hpp"
 #include "checkers/strings.hpp"
 #include "harness/plan/wrapped_commands.hpp"
@@ -26,6 +27,11 @@ class SmallLab : public testing::Test {
                                       program +
                                       "\n[run]\nduration_ms = 3000\nrate = 30\nclients = 3\n" +
                                       run + "\n[[item]]\nid = 'one'\npoints = 10\n" + item + "\n");
+  }
+
+  void add_to_lab_table(const std::string& setting) {
+    const std::string lab = read_file(folder_.path() / "lab/lab.toml");
+    folder_.write("lab/lab.toml", strings::replace_all(lab, "lab = {", "lab = { " + setting + ","));
   }
 
   // A program that handles each of `requests` with the statements of `body`.
@@ -69,9 +75,7 @@ TEST_F(SmallLab, can_forbid_maelstroms_services) {
   write_lab("workload = 'counter'\nnodes = 1", "guarantee = 'works'");
   submit("add read", "node.ask('lin-tso', {'type': 'ts'}, lambda _: None)\n" + counter_);
   expect_grade("10 of 10 points");
-  folder_.write("lab/lab.toml",
-                strings::replace_all(read_file(folder_.path() / "lab/lab.toml"), "lab = {",
-                                     "lab = { maelstrom_services = false,"));
+  add_to_lab_table("maelstrom_services = false");
   expect_grade("0 of 10 points", "which this lab does not allow");
   submit("add read", counter_);
   expect_grade("10 of 10 points");
@@ -97,6 +101,45 @@ TEST_F(SmallLab, leaves_an_item_ungraded_if_logs_misspells_the_event_of_its_rule
             "guarantee = 'safe'\nlogs = ['entred']\ncheck.rules = 'entered: one node per key'");
   submit("add read", "node.log('entered', key=1)\n" + counter_);
   expect_grade("10 not graded", "rules name `entered`");
+}
+
+TEST_F(SmallLab, leaves_an_item_ungraded_if_it_sends_a_cas_that_the_lab_does_not_list) {
+  write_lab("workload = 'register'\nnodes = 1", "guarantee = 'works'");
+  submit("read write cas",
+         "if kind == 'cas': return reply(type='error', code=10, text='not part of the lab')\n"
+         "if kind == 'write': state[body['key']] = body['value']\n"
+         "reply(value=state.get(body['key']))");
+  expect_grade("0 of 10 points");
+  add_to_lab_table("requests = ['read', 'write']");
+  expect_grade("10 not graded", "`cas`, which is not among");
+}
+
+TEST_F(SmallLab, builds_every_go_file_with_the_users_go) {
+  if (find_go().empty()) GTEST_SKIP() << "Go is not installed";
+  write_lab("workload = 'counter'\nnodes = 1", "guarantee = 'works'",
+            "file = 'node.go'\nkit = 'go'\ncommand = ['./node']\n"
+            "build = ['go', 'build', '-o', 'node', 'faultrig.go', 'node.go']");
+  std::filesystem::create_directories(folder_.path() / "work");
+  folder_.write("work/node.go", R"(package main
+
+var factor = 2.0
+
+func main() {
+  Run(func(node *Node) {
+    sum := 0.0
+    node.On("add", func(request Message) {
+      sum += factor * request.Body["delta"].(float64)
+      node.Reply(request, Body{"type": "add_ok"})
+    })
+    node.On("read", func(request Message) {
+      node.Reply(request, Body{"type": "read_ok", "value": sum})
+    })
+  })
+}
+)");
+  expect_grade("0 of 10 points");
+  folder_.write("work/settings.go", "package main\n\nfunc init() { factor = 1 }\n");
+  expect_grade("10 of 10 points");
 }
 
 TEST_F(SmallLab, fails_a_lock_that_is_never_freed) {

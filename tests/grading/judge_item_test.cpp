@@ -299,6 +299,15 @@ TEST(JudgeItem, tests_find_a_bug_only_when_they_pass_without_it) {
   std::vector<std::uint64_t> seeds(40);
   std::iota(seeds.begin(), seeds.end(), 1);
   EXPECT_EQ(grade_tests(with_bug, tests, seeds, {}).status, ItemStatus::earned);
+  // With fewer seeds, the lab's own decide whether the bug is found.
+  const auto real_verdict = tests.verdict;
+  tests.verdict = [&](const JudgedRun& run) {
+    return run.record.plan.seed == 1u ? Validity::valid : real_verdict(run);
+  };
+  ItemGrading of_lab;
+  of_lab.lab_seeds = seeds;
+  EXPECT_EQ(grade_tests(with_bug, tests, {1}, {}).status, ItemStatus::lost);
+  EXPECT_EQ(grade_tests(with_bug, tests, {1}, of_lab).status, ItemStatus::earned);
   // A false alarm now and then is one, too.
   tests.verdict = [](const JudgedRun& run) {
     return run.record.plan.seed == 40u ? Validity::invalid : run.judgement.validity;

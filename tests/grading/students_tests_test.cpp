@@ -108,5 +108,14 @@ TEST(Plans, need_not_name_the_target) {
   EXPECT_NE(result.output.find("20 of 20 points"), std::string::npos) << result.output;
 }
 
+TEST(Plans, need_no_table_run) {
+  const ScratchFolder folder;
+  folder.write("plan.toml", "[nemesis]\nfaults = [\"partition-leader\"]\n");
+  const Result result = end_to_end::faultrig(
+      {"grade", "raft-tests", "plan.toml", "--item", "reads", "--seed", "1"}, folder.path());
+  EXPECT_EQ(result.output.find("cannot be run"), std::string::npos) << result.output;
+  EXPECT_NE(result.output.find("seed 1"), std::string::npos) << result.output;
+}
+
 }  // namespace
 }  // namespace faultrig
