@@ -97,10 +97,6 @@ std::vector<std::string> stated_callees(const Services& services, const ServiceP
   return callees;
 }
 
-bool has_proxy_image(const ServicePlan& plan) {
-  return strings::contains_any(plan.image, {"nginx", "haproxy", "traefik", "caddy", "envoy"});
-}
-
 }  // namespace
 
 void mark_databases(Services& services) {
@@ -128,7 +124,8 @@ bool tests_application(const Services& services) {
 
 std::vector<std::string> callees_of(const Services& services, const ServicePlan& plan) {
   std::vector<std::string> callees = stated_callees(services, plan);
-  if (!callees.empty() || plan.is_database || has_proxy_image(plan) || !tests_application(services))
+  if (!callees.empty() || plan.is_database || is_web_proxy_image(plan.image) ||
+      !tests_application(services))
     return callees;
   // The host names are in its source code, then.
   const bool is_own = plan.build || std::ranges::any_of(services.plans, [&](const auto& other) {

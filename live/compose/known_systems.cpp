@@ -10,6 +10,8 @@
 namespace faultrig::live {
 namespace {
 
+constexpr std::string_view web_proxies[] = {"caddy", "envoy", "haproxy", "nginx", "traefik"};
+
 // "postgres" for "postgres: walsender", "patroni" for "/usr/bin/python3 /patroni.py".
 std::string program_of_process(const std::string& process) {
   std::istringstream words(process);
@@ -84,12 +86,17 @@ std::set<std::string> server_protocols(const std::vector<std::string>& processes
 }
 
 bool is_proxy(const std::vector<std::string>& processes) {
-  constexpr std::string_view proxies[] = {"haproxy", "nginx",      "envoy",       "traefik",
-                                          "socat",   "pgbouncer",  "pgpool",      "pgcat",
-                                          "odyssey", "proxysql",   "maxscale",    "mysqlrouter",
-                                          "predixy", "nutcracker", "stolon-proxy"};
+  constexpr std::string_view other_proxies[] = {
+      "socat",    "pgbouncer",   "pgpool",  "pgcat",      "odyssey",     "proxysql",
+      "maxscale", "mysqlrouter", "predixy", "nutcracker", "stolon-proxy"};
   const auto runs = [&](std::string_view proxy) { return runs_program(processes, proxy); };
-  return server_protocols(processes).empty() && std::ranges::any_of(proxies, runs);
+  return server_protocols(processes).empty() &&
+         (std::ranges::any_of(web_proxies, runs) || std::ranges::any_of(other_proxies, runs));
+}
+
+bool is_web_proxy_image(const std::string& image) {
+  return std::ranges::any_of(
+      web_proxies, [&](std::string_view proxy) { return image.find(proxy) != image.npos; });
 }
 
 bool is_idle(const std::vector<std::string>& processes) {

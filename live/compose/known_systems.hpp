@@ -37,8 +37,10 @@ bool runs_program(const std::vector<std::string>& processes, std::string_view pr
 std::set<std::string> server_protocols(const std::vector<std::string>& processes);
 // Returns whether they include a load balancer or a connection pool, but no database server.
 bool is_proxy(const std::vector<std::string>& processes);
-// Returns whether one of them is `sleep infinity` or a `tail` of /dev/null, which only keep a
-// container alive.
+// Returns whether the image is named after a reverse proxy such as nginx.
+bool is_web_proxy_image(const std::string& image);
+// Returns whether one of `processes` is `sleep infinity` or a `tail` of /dev/null, which only keep
+// a container alive.
 bool is_idle(const std::vector<std::string>& processes);
 
 // Finds the application in a compose file: a service that listens, is not a database, and depends

@@ -156,14 +156,10 @@ unsigned read_mode(const YamlTree& value, const ComposeContext& reading) {
   return mode & 0777U;
 }
 
-// The kernel writes a size of 64mb as 64m.
 std::string tmpfs_options(const YamlTree& mount, ComposeContext& reading) {
   const YamlTree* const options = mount.find("tmpfs");
   const YamlTree* const size = options == nullptr ? nullptr : options->find("size");
-  if (size == nullptr) return "";
-  std::string text = reading.text(*size, "size");
-  if (text.ends_with('b') || text.ends_with('B')) text.pop_back();
-  return "size=" + text;
+  return size == nullptr ? "" : fmt::format("size={}", reading.bytes(*size, "size"));
 }
 
 // Parses the key `volumes`, in its short or long form. Throws UsageError.
@@ -209,6 +205,13 @@ void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeCont
       throw reading.error(item, fmt::format("{} is neither a file nor a folder", mount.from),
                           "sockets and devices of the host cannot be mounted; remove the mount, or "
                           "list the service in x-faultrig.leave_out");
+    }
+    // An empty folder is what a mount for data wants, but not one for code or settings.
+    if (mount.kind == ServiceMount::Kind::folder && !fs::exists(status) &&
+        (mount.is_read_only || fs::path(mount.from).has_extension())) {
+      reading.note(item,
+                   fmt::format("{} does not exist, so {} gets an empty folder at {}",
+                               fs::path(mount.from).filename().string(), plan.name, mount.to));
     }
     std::erase_if(plan.mounts, [&](const ServiceMount& other) { return other.to == mount.to; });
     plan.mounts.push_back(std::move(mount));

@@ -13,7 +13,7 @@ services:
     volumes:
       - {type: volume, source: data, target: /data}
       - {type: bind, source: ./conf, target: /conf, read_only: true}
-      - {type: tmpfs, target: /scratch}
+      - {type: tmpfs, target: /scratch, tmpfs: {size: 64mb}}
     deploy: {replicas: 3, resources: {limits: {cpus: "0.5"}}}
     ports: [{target: 80, published: 8080}]
     networks:
@@ -48,13 +48,14 @@ volumes: {data: }
 #= web aliases: shop www web-host
 #= web host: old 10.77.9.9
 #= web capabilities: NET_ADMIN
-#= web Tmpfs: {"/scratch":""}
+#= web Tmpfs: {"/scratch":"size=67108864"}
 #= web CapDrop: ["ALL"]
 #= web Ulimits: [{"Hard":4096,"Name":"nofile","Soft":1024},{"Hard":100,"Name":"nproc","Soft":100}]
 #= web ShmSize: 134217728
 #= web Sysctls: {"kernel.msgmax":"65536"}
 #= web ReadonlyRootfs: true
 #= web ports: 80
+#= note 15: conf does not exist, so web gets an empty folder at /conf
 #= note 17: the resource limits of web are ignored
 #= note 18: ports are not published; clients run inside the network
 #= note 29: `net.core.somaxconn` of service web is ignored
