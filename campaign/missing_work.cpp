@@ -36,7 +36,8 @@ constexpr milliseconds load_after_restart = std::chrono::seconds(8),
 constexpr int max_lease_runs = 2;
 constexpr milliseconds min_fault_period = std::chrono::seconds(30),
                        recovery_period = std::chrono::seconds(8);
-constexpr milliseconds worker_downtime(300), ordinary_lease = std::chrono::seconds(75);
+constexpr milliseconds worker_downtime(300), ordinary_lease = std::chrono::ceil<milliseconds>(
+                                                 max_redelivery_time);
 // This is past the longest lease of common queues, and short of their retention periods.
 constexpr milliseconds clock_advance = std::chrono::hours(13);
 // A queue may look for expired leases only every 100 s.

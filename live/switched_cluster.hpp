@@ -99,9 +99,9 @@ class SwitchedCluster : public LiveCluster,
   std::chrono::nanoseconds longest_cpu_wait() override {
     return cpu_waits_.longest(is_sandboxed());
   }
+  void check_disks() override { disks_.check(); }
   // Returns notes for the report about programs that did not use their node's clock, and about
   // truncated logs.
-  void check_disks() override { disks_.check(); }
   std::vector<std::string> remarks() override;
   // Returns the nodes' trace events since the last call. It also truncates logs that are too large.
   std::vector<TraceEvent> new_trace() override;

@@ -57,8 +57,8 @@ struct FaultStreamOptions {
   bool waits_if_starved = false;  // otherwise, it waits only while uptime is very low
   std::optional<OpeningFault> opening = {};
   Trigger trigger = {};
-  std::vector<std::string> required_kinds =
-      {};  // each is drawn before any kind of its family repeats
+  // Each of these is drawn before any kind of its family repeats.
+  std::vector<std::string> required_kinds = {};
   friend bool operator==(const FaultStreamOptions&, const FaultStreamOptions&) = default;
 };
 

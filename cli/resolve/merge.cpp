@@ -140,6 +140,10 @@ void apply_setting(RunPlan& plan, const std::string& setting) {
     plan.expected_finding = text;
     return;
   }
+  if (setting.starts_with("nemesis.script=")) {
+    throw UsageError("--set cannot give a fault script",
+                     "write `script` in the table [nemesis] of a plan, and pass that with --plan");
+  }
   Value value = setting_value(text);
   // As a number, 12.10 would become 12.1.
   if (setting.starts_with("target.version=") && value.kind() == Value::Kind::real) value = text;

@@ -83,6 +83,9 @@ TEST_F(CommandLine, usage_errors_exit_254_and_name_the_nearest_word) {
   const Result flag = call({"run", "raft_kv", "--node", "3"});
   EXPECT_EQ(flag.exit_code, 254);
   EXPECT_TRUE(says(flag, "unknown flag `--node`; did you mean `--nodes`?")) << flag.output;
+  const Result script = call({"run", "raft_kv", "--set", "nemesis.script=[]"});
+  EXPECT_EQ(script.exit_code, 254);
+  EXPECT_TRUE(says(script, "--set cannot give a fault script")) << script.output;
   const Result two = call({"run", "raft_kv", "causal_kv"});
   EXPECT_EQ(two.exit_code, 254);
   EXPECT_TRUE(says(two, "unexpected argument `causal_kv`; see `faultrig run --help`"))
