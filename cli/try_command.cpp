@@ -425,6 +425,7 @@ class Tryout final : public RunObserver {
     const std::string_view word = event.error ? error_prefix(*event.error) : "";
     if (word == cut_off_word) return;
     if (is_mistake) problem_ = problem_with({}, event, client_);
+    note_server_error(event);
     is_done_ = is_mistake || (setup_->has_passed() && (!counts_ || event.f == "read"));
     if (is_done_ && !is_mistake && locks_) {
       is_done_ = locks_->has_seen_enough();
@@ -442,6 +443,17 @@ class Tryout final : public RunObserver {
       print(event, wire.empty() ? decoded_[event.process] : wire);
     } else {
       ++unprinted_;
+    }
+  }
+
+  // Keeps the nodes whose last update got a server error, after an update had worked elsewhere.
+  void note_server_error(const Event& event) {
+    if (event.f == "read") return;
+    std::erase(silent_, event.node);
+    if (event.type == EventType::ok) updated_node_ = event.node;
+    if (!updated_node_.empty() && updated_node_ != event.node &&
+        http_status_in(event.error.value_or("")) / 100 == 5) {
+      silent_.push_back(event.node);
     }
   }
 
@@ -510,9 +522,10 @@ class Tryout final : public RunObserver {
   std::string problem_;
   int write_errors_ = 0;
   std::optional<NodeName> node_with_server_error_;  // if the last response had a 5xx status
-  std::vector<std::string> silent_;                 // other nodes that did not serve their request
-  bool has_value_ = false;                          // in the last read on the first node
-  std::vector<std::string> separate_;               // other nodes whose read lacked that value
+  std::string updated_node_;
+  std::vector<std::string> silent_;    // other nodes that did not serve their request
+  bool has_value_ = false;             // in the last read on the first node
+  std::vector<std::string> separate_;  // other nodes whose read lacked that value
 };
 
 class TappedCodec final : public ForwardingCodec {

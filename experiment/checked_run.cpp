@@ -13,6 +13,7 @@
 #include "checkers/strings.hpp"
 #include "experiment/challenges.hpp"
 #include "experiment/evidence.hpp"
+#include "experiment/final_agreement.hpp"
 #include "experiment/leader_faults.hpp"
 #include "experiment/misplaced_data.hpp"
 #include "experiment/service_limits.hpp"
@@ -247,6 +248,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   run.judgement = judge(run.history, workload.checkers, budget_of(run.record.plan), &run.record);
   run.service = check_evidence(run.history, *workload.codec, run.record, run.judgement);
   downgrade_losses_before_final_reads(run.record, run.history, run.judgement);
+  check_final_agreement(run);
   suspect_undrained_queue(run);
   quote_usual_error(run);
   note_declined_final_reads(run);
@@ -267,10 +269,16 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
 
 void downgrade_losses_before_final_reads(const RunRecord& record, const History& history,
                                          Judgement& judgement) {
-  if (!was_cut_short(record) && !was_still_draining(record, history.operations())) return;
-  const auto may_be_late = [](const BrokenProperties::Finding& finding) {
+  const bool is_unfinished =
+      was_cut_short(record) || was_still_draining(record, history.operations());
+  const bool skips_final_reads = record.plan.has_own_system() && record.plan.workload == "set" &&
+                                 !record.plan.workload_options.boolean("final_reads", true);
+  if (!is_unfinished && !skips_final_reads) return;
+  const auto may_be_late = [&](const BrokenProperties::Finding& finding) {
+    const auto& cited = finding.operations;
     return (finding.property == "lost" || finding.property == "vanished") &&
-           std::ranges::none_of(finding.operations, is_final_read);
+           std::ranges::none_of(cited, is_final_read) &&
+           (is_unfinished || std::ranges::count(cited, cited.back().node, &Operation::node) == 1);
   };
   judgement.validity = judgement.verdicts.empty() ? Validity::unknown : Validity::valid;
   for (Verdict& verdict : judgement.verdicts) {
@@ -282,7 +290,10 @@ void downgrade_losses_before_final_reads(const RunRecord& record, const History&
         std::ranges::all_of(broken->findings, may_be_late)) {
       verdict.validity = Validity::unknown;
       verdict.reasons = {
-          was_cut_short(record)
+          !is_unfinished
+              ? "the last reads lack elements from other nodes, which may only be late; remove "
+                "`final_reads = false` to find out"
+          : was_cut_short(record)
               ? "the run ended before its final reads, so the elements that its last reads "
                 "lack may only be late"
               : "items were still arriving when the final dequeues ended, so the missing "

@@ -204,9 +204,12 @@ std::vector<std::string> warnings_of(const RunRecord& record) {
                                      node.log_file));
       continue;
     }
-    const std::size_t more = node.deaths.size() - 1;
+    std::vector<std::string> deaths = node.deaths;
+    if (!node.service.empty() && !std::ranges::all_of(deaths, is_orderly))
+      std::erase_if(deaths, is_orderly);
+    const std::size_t more = deaths.size() - 1;
     warnings.push_back(
-        fmt::format("{} exited unexpectedly: {}{} (see {})", node.name, node.deaths.front(),
+        fmt::format("{} exited unexpectedly: {}{} (see {})", node.name, deaths.front(),
                     more > 0 ? ", and " + counted(more, "more time") : "", node.log_file));
     // The end of the log is about the last life.
     if (!node.down_at_end.empty() && !node.log_tail.empty()) {

@@ -228,8 +228,9 @@ void warn_of_idle_nodes(JudgedRun& run) {
   std::set<std::string> working;
   std::map<std::string, std::vector<const Operation*>> errors;
   for (const Operation& one : run.history.operations()) {
-    if (one.outcome == Outcome::ok) working.insert(one.node);
-    if (one.error && http_status_in(*one.error) >= 500) errors[one.node].push_back(&one);
+    const int status = http_status_in(one.error.value_or(""));
+    if (one.outcome == Outcome::ok || status / 100 == 3) working.insert(one.node);
+    if (status >= 500) errors[one.node].push_back(&one);
   }
   for (const auto& [node, failed] : errors) {
     if (working.contains(node) || failed.size() < min_errors) continue;

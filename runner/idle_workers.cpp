@@ -31,18 +31,24 @@ const Crash* crash_of_workers_only(const RunRecord& record, const TargetManifest
   return std::ranges::all_of(crashes, is_of_worker) ? &crashes.front() : nullptr;
 }
 
+// Whether this verdict only says that workers crashed or could not start.
+bool is_about_workers(const Verdict& verdict, const RunRecord& record,
+                      const TargetManifest& manifest) {
+  if (verdict.checker == checks::crashes) return crash_of_workers_only(record, manifest) != nullptr;
+  if (verdict.checker != checks::recovery || !record.recovery) return false;
+  const auto is_of_worker = [&](const FailedStart& one) { return is_worker(one.node, manifest); };
+  return std::ranges::count_if(record.recovery->failed_starts, is_of_worker) >=
+         std::ssize(verdict.reasons);
+}
+
 bool shows_no_update(const JudgedRun& run, const TargetManifest& manifest) {
   const auto saw_no_update = [](const Verdict& verdict) {
     return verdict.checker == checks::activity && verdict.why.cause == UnknownCause::nothing_shown;
   };
   const auto is_other_anomaly = [&](const Verdict& verdict) {
-    if (verdict.validity != Validity::invalid) return false;
-    if (verdict.checker == checks::crashes) return !crash_of_workers_only(run.record, manifest);
-    if (verdict.checker != checks::recovery) return false;
-    if (!run.record.recovery) return true;
-    const auto is_of_worker = [&](const FailedStart& one) { return is_worker(one.node, manifest); };
-    return std::ranges::count_if(run.record.recovery->failed_starts, is_of_worker) <
-           std::ssize(verdict.reasons);
+    return verdict.validity == Validity::invalid &&
+           (verdict.checker == checks::crashes || verdict.checker == checks::recovery) &&
+           !is_about_workers(verdict, run.record, manifest);
   };
   return std::ranges::any_of(run.judgement.verdicts, saw_no_update) &&
          std::ranges::none_of(run.judgement.verdicts, is_other_anomaly);
@@ -63,33 +69,36 @@ std::size_t acknowledged_updates(const JudgedRun& run) {
   return elements.size() + others;
 }
 
-// A query with GROUP BY or HAVING may return the whole backlog as one row that ends with its count.
+// A query with GROUP BY or HAVING may return the whole backlog as one row that begins or ends with
+// its count.
 std::size_t backlog_of(const BrokenInvariant& broken, const TargetManifest& manifest) {
   static const LogExpression counts(
       R"(count\([^)]*\)(\s+as\s+\w+)?\s+from\b.*\b(group by|having)\b)");
-  static const LogExpression last_number(R"((\d+)\]\)$)");
+  static const LogExpression counts_first(R"(^\s*select\s+count\(.*\b(group by|having)\b)");
+  static const LogExpression first_number(R"(\(\[(\d+))"), last_number(R"((\d+)\]\)$)");
   const auto invariant =
       std::ranges::find(manifest.invariants, broken.property, &SqlInvariant::name);
   const std::size_t rows = remaining_rows(broken);
   if (rows != 1 || invariant == manifest.invariants.end()) return rows;
   const std::string sql = strings::replace_all(strings::lower_case(invariant->sql), "\n", " ");
-  if (!counts.matches_line(sql)) return rows;
-  return static_cast<std::size_t>(last_number.number_in(broken.what, 1).value_or(1));
+  const bool is_first = counts_first.matches_line(sql);
+  if (!is_first && !counts.matches_line(sql)) return rows;
+  const LogExpression& count = is_first ? first_number : last_number;
+  return static_cast<std::size_t>(count.number_in(broken.what, 1).value_or(1));
 }
 
-bool breaks_only_invariants(const JudgedRun& run) {
-  return std::ranges::none_of(run.judgement.verdicts, [](const Verdict& verdict) {
-    return verdict.validity == Validity::invalid && verdict.checker != checks::invariants;
-  });
-}
-
-// Whether the only anomalies are eventual invariants, and one has a row left for every update.
+// Whether an eventual invariant has a row left for every update, and the only other anomalies are
+// such invariants and workers that do not run.
 bool has_untouched_backlog(const JudgedRun& run, const TargetManifest& manifest) {
   std::set<std::size_t> rows;
   for (const BrokenInvariant& broken : run.record.broken_invariants)
     rows.insert(backlog_of(broken, manifest));
+  const auto is_explained = [&](const Verdict& verdict) {
+    return verdict.validity != Validity::invalid || verdict.checker == checks::invariants ||
+           is_about_workers(verdict, run.record, manifest);
+  };
   return !rows.empty() && !rows.contains(0) && *rows.rbegin() >= acknowledged_updates(run) &&
-         breaks_only_invariants(run);
+         std::ranges::all_of(run.judgement.verdicts, is_explained);
 }
 
 // Whether work is missing or an invariant is broken, and nothing else is wrong.
@@ -103,7 +112,18 @@ bool may_only_lack_work(const JudgedRun& run) {
   });
 }
 
-// Returns what a worker still logs at the end if it has a wrong login, database or host name, which
+// Each node has its own loopback address, so no database or broker listens there. Other ports may
+// be those of a monitoring agent that the run lacks.
+bool reports_default_address(const std::string& line) {
+  static const LogExpression address(
+      R"((localhost|127\.0\.0\.1|::1)\W+(port )?(3306|4222|5432|5672|6379|9092|11300|27017)\b|)"
+      R"(MySQL server on '(localhost|127\.0\.0\.1)|\.s\.PGSQL\.5432|mysqld?\.sock)");
+  return address.matches_line(line) &&
+         strings::contains_any(strings::lower_case(line),
+                               {"refused", "no such file", "enoent", "can't connect"});
+}
+
+// Returns what a worker still logs at the end if it has a wrong login, database or address, which
 // no fault changes. Otherwise returns an empty string.
 std::string rejected_settings(const RunRecord& record, const TargetManifest& manifest) {
   constexpr int last_messages = 3;
@@ -119,7 +139,7 @@ std::string rejected_settings(const RunRecord& record, const TargetManifest& man
     for (const std::string& line : node.log_tail | std::views::reverse) {
       if (line.empty() || line.starts_with(' ') || line.starts_with('\t')) continue;  // a stack
       if (lines_left-- == 0) break;
-      if (!rejection.matches_line(line)) continue;
+      if (!rejection.matches_line(line) && !reports_default_address(line)) continue;
       return fmt::format(
           "the worker {} cannot use a service that it needs, so check its `environment`. It "
           "logged: {}",
@@ -138,32 +158,35 @@ void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest) {
   }
   const bool has_backlog = has_untouched_backlog(run, manifest);
   if (!has_backlog && !shows_no_update(run, manifest)) return;
-  if (const Crash* const crash = crash_of_workers_only(run.record, manifest);
-      crash != nullptr && !has_backlog) {
+  if (const Crash* const crash = crash_of_workers_only(run.record, manifest); crash != nullptr) {
     return downgrade_anomalies(
         fmt::format("{} crashed and was never seen to work, so check its `command`, `directory` "
                     "and `environment`: {}",
                     crash->node, printable(crash->message)),
         run.judgement, UnknownCause::undecided);
   }
+  std::set<std::string> services;
+  std::vector<std::string> names, logs;
   for (const NodeRecord& node : run.record.nodes) {
-    if (!is_worker(node.name, manifest)) continue;
-    const std::string log =
-        node.log_tail.empty() ? "is empty" : "ends with: " + printable(node.log_tail.back());
-    const std::string why =
-        has_backlog
-            ? fmt::format(
-                  "an eventual invariant has a row left for every update, so {} may never have "
-                  "worked, or it marks no work as done in the way that the query expects; check "
-                  "its `environment`, and the query",
-                  node.name)
-            : fmt::format(
-                  "no response showed any update, so {} may never have worked; check its "
-                  "`environment`, and the requests under [client]",
-                  node.name);
-    return downgrade_anomalies(fmt::format("{}. Its log {}", why, log), run.judgement,
-                               UnknownCause::undecided);
+    if (!is_worker(node.name, manifest) || !services.insert(node.service).second) continue;
+    names.push_back(node.name);
+    logs.push_back(node.log_tail.empty() ? "is empty"
+                                         : "ends with: " + printable(node.log_tail.back()));
   }
+  if (names.empty()) return;
+  const std::string why =
+      has_backlog
+          ? fmt::format(
+                "an eventual invariant has a row left for every update, so {} may never have "
+                "worked, or it marks no work as done in the way that the query expects; check "
+                "its `environment`, and the query",
+                fmt::join(names, " or "))
+          : fmt::format(
+                "no response showed any update, so {} may never have worked; check its "
+                "`environment`, and the requests under [client]",
+                fmt::join(names, " or "));
+  downgrade_anomalies(names.size() == 1 ? fmt::format("{}. Its log {}", why, logs.front()) : why,
+                      run.judgement, UnknownCause::undecided);
 }
 
 }  // namespace faultrig

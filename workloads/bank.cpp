@@ -138,6 +138,7 @@ void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
   last.quiet = std::max<Duration>(quiet_before_final_reads, settings.convergence);
   last.patience = settings.settle;
   last.max_lag = bank.within > Duration{} ? bank.within : max_snapshot_lag;
+  last.waits_for_agreement = bank.within == Duration{};
   last.is_behind = [ledger, may_overdraw = bank.may_overdraw](const LastAnswers& answers) {
     const Ledger expected = may_overdraw || !ledger->may_have_ignored_some()
                                 ? *ledger
@@ -151,7 +152,7 @@ void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
     return !is_behind(answers);
   };
   workload.final_wait = 3 * last.max_lag;  // as long as the nodes may go on changing
-  workload.final = final_operations(std::move(last));
+  set_final_value_reads(settings, std::move(last), workload);
   workload.checkers.push_back(std::make_unique<TransfersChecker>(bank.may_overdraw));
   workload.sieve = nullptr;
 }

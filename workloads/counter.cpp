@@ -119,7 +119,7 @@ WorkloadMaker read_counter_workload(const RunPlan& plan) {
         });
       };
     }
-    if (counter.has_final_reads) workload.final = final_operations(std::move(last));
+    if (counter.has_final_reads) set_final_value_reads(settings, std::move(last), workload);
     workload.checkers.push_back(make_invariant_checker("counter", counter.promise));
     workload.checkers.push_back(
         std::make_unique<ActivityChecker>(required_kinds(settings, counter.kinds)));

@@ -2,7 +2,11 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
+
+#include "harness/generators/combinators.hpp"
+#include "workloads/on_event.hpp"
 
 namespace faultrig {
 namespace {
@@ -107,6 +111,21 @@ class AtRest final : public Generator {
 
 GeneratorPtr final_operations(FinalPhase phase) {
   return std::make_unique<AtRest>(std::make_shared<const FinalPhase>(std::move(phase)));
+}
+
+GeneratorPtr final_reads_repeated_on_disagreement(FinalPhase phase, Duration deadline) {
+  const auto values = std::make_shared<std::set<Value>>();
+  FinalPhase again;
+  again.steps = [values, steps = phase.steps](std::size_t place, std::size_t workers) {
+    return values->size() > 1 ? steps(place, workers) : std::vector<OperationSpec>();
+  };
+  again.quiet = deadline;
+  again.patience = phase.patience;
+  const auto note_value = [values](const GeneratorEvent& happened) {
+    if (happened.event.type == EventType::ok) values->insert(happened.event.value);
+  };
+  return phases({std::make_unique<OnEvent>(final_operations(std::move(phase)), note_value),
+                 final_operations(std::move(again))});
 }
 
 GeneratorPtr probe_with(OperationSpec operation) {

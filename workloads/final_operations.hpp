@@ -37,11 +37,16 @@ struct FinalPhase {
   // Returns whether a key's value is older than its last acknowledged update. That gets as much
   // time as a disagreement between nodes. Null if the workload cannot tell.
   std::function<bool(const Value& key, const Value& value)> is_stale = {};
+  // Whether nodes that disagree get the run's `divergence_timeout` in spite of a `max_lag`.
+  bool waits_for_agreement = false;
   bool ignores_order = false;  // a list that only comes in another order has not changed
 };
 
 // Returns the generator that runs the phase.
 GeneratorPtr final_operations(FinalPhase phase);
+// Runs the phase, which must consist of reads of one value. If they differ, it waits for `deadline`
+// and repeats them.
+GeneratorPtr final_reads_repeated_on_disagreement(FinalPhase phase, Duration deadline);
 // Returns a generator in which every client retries the operation until it succeeds. It starts at
 // once, and the caller must limit its time.
 GeneratorPtr probe_with(OperationSpec operation);
@@ -54,9 +59,10 @@ bool has_to_settle(const FinalPhase& phase, const GeneratorContext& context);
 //
 // Replication has finished when nothing can be missing, or when every node has answered and no
 // result has changed for RunFacts::unrest. Nodes that disagree get the run's `divergence_timeout`,
-// unless the phase has a `max_lag`. The wait is limited to the phase's timeout for a silent node,
-// and to three times that for results that keep changing. A node that has not answered by then gets
-// no final read, because it may only just have recovered. Cost: O(nodes) for each offer.
+// unless the phase has a `max_lag` without `waits_for_agreement`. The wait is limited to the
+// phase's timeout for a silent node, and to three times that for results that keep changing. A node
+// that has not answered by then gets no final read, because it may only just have recovered. Cost:
+// O(nodes) for each offer.
 GeneratorPtr settle_before(std::shared_ptr<const FinalPhase> phase,
                            const GeneratorContext& context);
 

@@ -71,6 +71,15 @@ void judge_agreement(const WorkloadSettings& settings, Workload& workload) {
   }
 }
 
+void set_final_value_reads(const WorkloadSettings& settings, FinalPhase phase, Workload& workload) {
+  if (settings.compares_final_values) {
+    workload.final_wait += settings.convergence;
+    workload.final = final_reads_repeated_on_disagreement(std::move(phase), settings.convergence);
+  } else {
+    workload.final = final_operations(std::move(phase));
+  }
+}
+
 GeneratorPtr main_phase(const WorkloadSettings& settings, GeneratorPtr load) {
   if (!settings.script.empty()) return clients(scripted_operations(settings.script));
   if (settings.bursts) return clients(in_bursts(*settings.bursts, std::move(load)));

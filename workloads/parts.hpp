@@ -13,6 +13,7 @@
 #include "harness/generators/generator.hpp"
 #include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/options.hpp"
+#include "workloads/final_operations.hpp"
 #include "workloads/settings.hpp"
 #include "workloads/workload.hpp"
 
@@ -45,6 +46,9 @@ bool read_final_reads(const Options& options);
 // Adds the checker that compares the nodes' final reads, if the target guarantees convergence and
 // there are several nodes and clients. It does nothing unless `workload.final` is already set.
 void judge_agreement(const WorkloadSettings& settings, Workload& workload);
+
+// Sets the final phase of a counter or a bank, with a second round if the nodes are compared.
+void set_final_value_reads(const WorkloadSettings& settings, FinalPhase phase, Workload& workload);
 
 // Returns the clients' generator: the plan's script if it has one, or else `load` in bursts or at
 // the plan's rate.

@@ -85,6 +85,11 @@ class InBursts final : public Generator {
 
 }  // namespace
 
+bool compares_final_values(const RunPlan& plan) {
+  return (plan.workload == "counter" || plan.workload == "bank") && plan.has_own_system() &&
+         plan.convergence.count() > 0 && plan.nodes > 1 && plan.workload_script.empty();
+}
+
 WorkloadSettings read_workload_settings(const RunPlan& plan,
                                         const std::vector<std::string>& kinds) {
   return {plan.nodes,
@@ -93,7 +98,8 @@ WorkloadSettings read_workload_settings(const RunPlan& plan,
           plan.settle,
           plan.convergence,
           read_operation_script(plan.workload_script, kinds, plan.clients),
-          read_bursts(plan.workload_options)};
+          read_bursts(plan.workload_options),
+          compares_final_values(plan)};
 }
 
 std::vector<std::int64_t> scripted_keys(const WorkloadSettings& settings) {

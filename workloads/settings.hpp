@@ -37,7 +37,11 @@ struct WorkloadSettings {
   std::chrono::milliseconds convergence{};  // the deadline for the nodes to agree; 0: none
   std::vector<ScriptedOperation> script;    // instead of a random load; empty: none
   std::optional<Bursts> bursts = {};        // instead of a steady rate
+  bool compares_final_values = false;       // see the function of that name
 };
+
+// Whether the nodes of a user's counter or bank must return equal values after `plan.convergence`.
+bool compares_final_values(const RunPlan& plan);
 
 // Extracts the settings that all workloads share, such as clients, rate and script. `kinds` lists
 // the operations that a script may use. Throws UsageError with the location of an invalid step.

@@ -58,8 +58,9 @@ class Settling final : public Generator {
       : phase_(std::move(phase)),
         unrest_(context.facts->unrest),
         max_lag_(phase_->max_lag),
-        divergence_timeout_(phase_->max_lag > Duration{} ? Duration{}
-                                                         : context.facts->divergence_timeout),
+        divergence_timeout_(phase_->max_lag > Duration{} && !phase_->waits_for_agreement
+                                ? Duration{}
+                                : context.facts->divergence_timeout),
         earliest_(context.now + phase_->quiet),
         last_news_(context.now) {
     // What shows at the first look that nothing is missing need not be looked at before.

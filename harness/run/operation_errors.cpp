@@ -39,6 +39,17 @@ bool is_unavailable_error(std::string_view error) {
               "TRYAGAIN", "read-only", "the database system", "too many c", "Too many c"});
 }
 
+bool defers_request(std::string_view error) {
+  constexpr int misdirected = 421, too_many_requests = 429;
+  const int status = http_status_in(error);
+  if (status / 100 == 3 || status == misdirected) return true;
+  const std::string text = strings::replace_all(strings::lower_case(std::string(error)), "_", " ");
+  if (strings::contains_any(text, {"taken", "held", "busy", "locked", "owner"})) return false;
+  return status / 100 == 5 || status == too_many_requests ||
+         strings::contains_any(text, {"not leader", "not the leader", "notleader", "no leader",
+                                      "not primary", "not the primary", "no quorum"});
+}
+
 bool reports_exhausted_quota(std::string_view error) {
   const std::string text =
       strings::replace_all(strings::lower_case(std::string(error)), "quotation", "");

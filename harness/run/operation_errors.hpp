@@ -22,6 +22,9 @@ std::optional<TransportFailure> transport_failure_of(std::string_view error);
 bool is_refusal(std::string_view error);
 // Returns whether this is one of the errors with which Redis and SQL servers refuse all requests.
 bool is_unavailable_error(std::string_view error);
+// Whether a refusal sends the client to another node or to a later time, and does not say that a
+// lock is taken.
+bool defers_request(std::string_view error);
 // Returns whether the error mentions a session, a token or a login.
 bool mentions_login(std::string_view error);
 // Returns whether the error says that a quota is used up, and does not only name a table of quotas.

@@ -435,10 +435,11 @@ class RunInProgress {
   // be waiting for a lock or a session of its previous process to expire.
   bool is_any_restarting(Time since) {
     watch_.look_at_processes();
-    if (now() < since + record_.recovery->timeout) return parts_.supervisor->is_restarting();
+    const Time deadline = since + record_.recovery->timeout;
+    if (now() < deadline) return parts_.supervisor->is_restarting();
     parts_.supervisor->stop_restarting();
     record_.recovery->failed_starts = parts_.supervisor->failed_starts();
-    return parts_.supervisor->is_restarting();
+    return parts_.supervisor->is_restarting(deadline);  // workers go on being restarted
   }
 
   // False when the run is to stop.

@@ -530,10 +530,10 @@ void Supervisor::begin_process(Node& node) {
   node.restart_at.reset();
 }
 
-bool Supervisor::is_restarting() const {
+bool Supervisor::is_restarting(Time started_by) const {
   const Time now = clock_();
   return std::ranges::any_of(nodes_, [&](const Node& node) {
-    if (node.is_stopped || node.faults.removed) return false;
+    if (node.is_stopped || node.faults.removed || node.started > started_by) return false;
     if (node.is_between_runs && recovery_began_ && node.started >= *recovery_began_) return false;
     if (node.exit) return !node.exit->outcome || (restarts_ && node.restart_at);
     return now < node.started + node.probation;

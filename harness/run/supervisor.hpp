@@ -88,8 +88,8 @@ class Supervisor final : public ForwardingCluster,
   // EnvironmentError if the backend does.
   void begin_shutdown();
   // Returns whether a node is waiting to be restarted, or has not yet run for longer than it did in
-  // its last failed start.
-  bool is_restarting() const;
+  // its last failed start. Processes that began after `started_by` do not count.
+  bool is_restarting(Time started_by = Time::max()) const;
   // Returns when the node's current process was started, unless it is the first one.
   std::optional<Time> last_restart(const NodeName& node);
   // Returns whether the node is a worker whose last exit had status 0, so that it may be down.

@@ -418,7 +418,8 @@ std::string missing_long_faults(const RunRecord& record) {
   for (const FaultRecord& fault : record.faults) {
     const Duration length = fault.ended.value_or(fault.started) - fault.started;
     if (!fault.took_effect) continue;
-    if (fault.family == "kill" || fault.kind == "link-cut") outage = std::max(outage, length);
+    if (fault.family == "kill" || fault.family == "power" || fault.kind == "link-cut")
+      outage = std::max(outage, length);
     if (fault.family == "pause" && fault.kind != "stall") pause = std::max(pause, length);
   }
   std::vector<std::string> missing;

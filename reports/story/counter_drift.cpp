@@ -64,4 +64,23 @@ std::optional<CounterDrift> find_counter_drift(std::span<const Operation> operat
   return drift;
 }
 
+std::optional<CounterDrift> find_counter_fall(std::span<const Operation> operations,
+                                              const Operation& wrong_read) {
+  const Operation* previous = nullptr;
+  for (const Operation& one : operations) {
+    if (one.key != wrong_read.key) continue;
+    if (one.f == "add" && one.input.is_integer() && one.input.as_integer() < 0) break;
+    if (one.f != "read" || one.outcome != Outcome::ok || one.node != wrong_read.node ||
+        !one.output.is_integer()) {
+      continue;
+    }
+    if (previous != nullptr && previous->completed_at < one.invoked_at &&
+        one.output.as_integer() < previous->output.as_integer()) {
+      return CounterDrift{previous, &one};
+    }
+    previous = &one;
+  }
+  return std::nullopt;
+}
+
 }  // namespace faultrig

@@ -19,4 +19,9 @@ struct CounterDrift {
 std::optional<CounterDrift> find_counter_drift(std::span<const Operation> operations,
                                                const Operation& wrong_read);
 
+// The same for a counter whose reads may be stale: the first read that is lower than the one before
+// it, although no add is negative.
+std::optional<CounterDrift> find_counter_fall(std::span<const Operation> operations,
+                                              const Operation& wrong_read);
+
 }  // namespace faultrig

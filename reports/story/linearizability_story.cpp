@@ -116,6 +116,8 @@ void explain_evidence(const NotLinearizable& evidence, const Verdict& /*verdict*
   const Operation* culprit = anomaly.culprit ? &*anomaly.culprit : nullptr;
   chapter.headline = headline(anomaly, evidence);
   chapter.steps = anomaly.sentences;
+  if (evidence.core_is_projected && anomaly.shape == Shape::unexplained)
+    chapter.steps.emplace_back("These reads are shown without their other elements.");
   chapter.why_invalid = {{why_impossible(shown_core), indices_of(core)}};
   chapter.likely_cause = likely_cause_of(anomaly.shape);
   chapter.operations = core;

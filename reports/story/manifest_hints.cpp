@@ -389,7 +389,7 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "other.";
   }
   if (const std::vector<std::string> nodes = nodes_that_only_fail(report);
-      is_about_reads && !nodes.empty()) {
+      (is_about_reads || verdict.checker == "transfers") && !nodes.empty()) {
     return fmt::format(
         "Every update on {} failed even without faults. Unless only a leader accepts them, check "
         "the addresses and ports by which the nodes find each other.",

@@ -94,7 +94,11 @@ std::optional<SuspectPeriod> period_of_loss(const BrokenProperties& evidence,
 void explain_counter_drift(const Finding& finding, const Report& report, Chapter& chapter) {
   const auto read = std::ranges::find(finding.operations, "read", &Operation::f);
   if (read == finding.operations.end() || report.record->faults.empty()) return;
-  const std::optional<CounterDrift> drift = find_counter_drift(report.operations, *read);
+  std::optional<CounterDrift> drift = find_counter_drift(report.operations, *read);
+  // Replicas that lag are out of those bounds from the start.
+  const bool may_be_stale = drift && report.record->nodes.size() > 1 && is_final_read(*read) &&
+                            ended_at(*drift->first_wrong) < report.record->faults.front().started;
+  if (may_be_stale) drift = find_counter_fall(report.operations, *read);
   if (!drift) {
     chapter.faults = faults_before(*report.record, ended_at(*read), read->node);
     chapter.are_faults_earlier = true;
@@ -102,12 +106,15 @@ void explain_counter_drift(const Finding& finding, const Report& report, Chapter
   }
   const Operation &right = *drift->last_right, &wrong = *drift->first_wrong;
   chapter.headline = "A counter does not match its adds";
-  chapter.steps.emplace_back(fmt::format(
-      "The last read from {} that the adds, with those in flight, could explain showed {} at {}. "
-      "The next {}showed {} at {}.",
-      right.node, value_words(right.output), seconds(right.invoke_time),
-      right.output == wrong.output ? "still " : "", value_words(wrong.output),
-      seconds(wrong.invoke_time)));
+  const std::string first =
+      may_be_stale
+          ? fmt::format("A read from {}", right.node)
+          : fmt::format("The last read from {} that the adds, with those in flight, could explain",
+                        right.node);
+  chapter.steps.emplace_back(fmt::format("{} showed {} at {}. The next {}showed {} at {}.", first,
+                                         value_words(right.output), seconds(right.invoke_time),
+                                         right.output == wrong.output ? "still " : "",
+                                         value_words(wrong.output), seconds(wrong.invoke_time)));
   chapter.faults = active_faults(*report.record, std::span(&wrong, 1),
                                  SuspectPeriod{right.invoke_time, ended_at(wrong)});
   if (!chapter.faults->empty()) return;

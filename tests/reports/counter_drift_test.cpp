@@ -67,5 +67,25 @@ TEST(CounterDriftProperty, agrees_with_checking_each_read_on_its_own) {
   EXPECT_GT(drifts, 100);
 }
 
+TEST(CounterDrift, of_stale_reads_is_where_the_count_falls) {
+  const auto with_delta = [](int delta) {
+    std::vector<Operation> operations = {
+        make_operation(0, "add", delta, delta, Outcome::ok, 0, 1, "n2")};
+    for (const int count : {0, 3, 1, 2}) {
+      const auto start = static_cast<int>(2 * operations.size());
+      operations.push_back(
+          make_operation(1, "read", {}, count, Outcome::ok, start, start + 1, "n1"));
+    }
+    number_events(operations);
+    return operations;
+  };
+  const std::vector<Operation> growing = with_delta(5), shrinking = with_delta(-5);
+  const std::optional<CounterDrift> fall = find_counter_fall(growing, growing.back());
+  ASSERT_TRUE(fall);
+  EXPECT_EQ(fall->last_right->output, Value(3));
+  EXPECT_EQ(fall->first_wrong->output, Value(1));
+  EXPECT_FALSE(find_counter_fall(shrinking, shrinking.back()));
+}
+
 }  // namespace
 }  // namespace faultrig

@@ -13,7 +13,7 @@ queued, done, reads = [], [], itertools.count()
 def route(_method, path, body):
     with lock:
         if path == "/work":
-            done.extend(one for one in queued if mode != "loses" or one % 3)
+            done.extend(one for one in queued if not mode.startswith("loses") or one % 3)
             queued.clear()
         elif path == "/order" and mode == "busy" and body % 7 == 0:
             return 200, {"ok": False, "error": "busy", "duplicate": False}
@@ -33,4 +33,6 @@ while True:
         call("127.0.0.1" if mode == "miswired" else sys.argv[2], "POST", "/work")
     except OSError:
         print("cannot reach the queue", flush=True)
+    if mode.startswith("loses-at-"):
+        print("connect ECONNREFUSED 127.0.0.1:" + mode.split("-")[2], flush=True)
     time.sleep(0.1)

@@ -16,6 +16,10 @@ run 2 3s "${counter[@]}" --set target.mode=miswired
 expect_output 'worker may never have worked.*cannot reach the queue'
 run 2 3s -w set --set 'client.read=GET /rows' --set 'client.answer=*.n' --set target.mode=miswired
 run 1 3s "${counter[@]}" --set target.mode=loses
+# A database at its default address is a wrong setting, but a missing collector of traces is none.
+run 2 3s --set target.mode=loses-at-5432
+expect_output 'worker cannot use a service that it needs'
+run 1 3s --set target.mode=loses-at-4317
 # "duplicate": false does not turn a failure into a success.
 run 0 3s --set target.mode=busy
 run 0 3s --set 'client.read=GET /rows' --set 'client.answer=*.n'

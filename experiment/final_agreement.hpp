@@ -1,0 +1,17 @@
+// Enforces `[convergence]` for counters and banks. Their own checkers allow each node any value
+// that the updates with unknown outcomes explain, so they do not notice that the nodes differ.
+//
+// Such an update may also arrive between two final reads. Nodes therefore violate the deadline only
+// if they return different values, and still return the same ones a whole deadline later. See
+// workloads/final_operations.hpp for that second round. Cost: linear in the history.
+#pragma once
+
+#include "experiment/checked_run.hpp"
+
+namespace faultrig {
+
+// Adds the verdict `convergence`, or a warning if no nodes could be compared. It does nothing
+// unless `compares_final_values` holds for the run's plan.
+void check_final_agreement(JudgedRun& run);
+
+}  // namespace faultrig
