@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <set>
 #include <string>
@@ -202,15 +203,41 @@ std::string explain_by_intended_exits(const JudgedRun& run, const TargetManifest
       failed.front().node, failed.front().exit);
 }
 
-std::string explain_by_emptied_folder(const JudgedRun& run, const TargetManifest& manifest) {
+std::vector<std::string> fatal_errors_of(const RunRecord& record) {
   std::vector<std::string> errors;
-  if (run.record.crashes) {
-    for (const Crash& crash : run.record.crashes->distinct) errors.push_back(crash.message);
+  if (record.crashes) {
+    for (const Crash& crash : record.crashes->distinct) errors.push_back(crash.message);
   }
-  if (run.record.recovery) {
-    for (const FailedStart& failed : run.record.recovery->failed_starts)
+  if (record.recovery) {
+    for (const FailedStart& failed : record.recovery->failed_starts)
       errors.push_back(fmt::to_string(fmt::join(failed.log, " ")));
   }
+  return errors;
+}
+
+// A service runs in its data folder, unless it has a `directory`.
+std::string explain_by_working_directory(const JudgedRun& run, const TargetManifest& manifest) {
+  const auto folder = std::filesystem::path(run.record.plan.target).parent_path();
+  const auto misses_file_of_project = [&](const std::string& error) {
+    const auto is_beside_manifest = [&](std::string_view word) {
+      std::error_code ignored;
+      return !word.starts_with('/') && std::filesystem::is_regular_file(folder / word, ignored);
+    };
+    return strings::contains(strings::lower_case(error), "no such file") &&
+           std::ranges::any_of(strings::words(error, " '\":"), is_beside_manifest);
+  };
+  const std::vector<std::string> errors = fatal_errors_of(run.record);
+  if (manifest.services.empty() || !run.record.plan.has_own_manifest() || errors.empty() ||
+      !std::ranges::all_of(errors, misses_file_of_project) || !fails_only_to_run(run))
+    return "";
+  return fmt::format(
+      "a service missed a file that lies beside the manifest, so give it `directory = "
+      "\"{{manifest}}\"`: {}",
+      printable(errors.front()));
+}
+
+std::string explain_by_emptied_folder(const JudgedRun& run, const TargetManifest& manifest) {
+  const std::vector<std::string> errors = fatal_errors_of(run.record);
   const auto misses_temporary_path = [](const std::string& error) {
     const auto is_temporary = [](std::string_view path) {
       return !strings::contains(path, "/nodes/") &&
@@ -283,7 +310,8 @@ void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest) {
   if (run.judgement.validity != Validity::invalid) return;
   for (const auto explain :
        {explain_by_late_job, explain_by_unstarted_service, explain_by_slow_worker,
-        explain_by_missing_setting, explain_by_intended_exits, explain_by_emptied_folder}) {
+        explain_by_missing_setting, explain_by_working_directory, explain_by_intended_exits,
+        explain_by_emptied_folder}) {
     const std::string explanation = explain(run, manifest);
     if (!explanation.empty())
       return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);

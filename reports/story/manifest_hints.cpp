@@ -146,10 +146,10 @@ std::vector<std::string> nodes_that_only_fail(const Report& report) {
   std::map<std::string, int> failures;
   std::set<std::string> working;
   for (const Operation& update : report.operations) {
-    if (update.f == "read" || (!faults.empty() && ended_at(update) >= faults.front().started)) {
-      continue;
-    }
-    if (update.outcome == Outcome::info) ++failures[update.node];
+    if (update.f == "read") continue;
+    const bool counts = failures.contains(update.node) || faults.empty() ||
+                        ended_at(update) < faults.front().started;
+    if (update.outcome == Outcome::info && counts) ++failures[update.node];
     if (update.outcome == Outcome::ok) working.insert(update.node);
   }
   std::vector<std::string> nodes;

@@ -6,7 +6,9 @@ from json_http import serve
 
 if sys.argv[1].startswith("worker"):
     time.sleep(3 if sys.argv[1] == "worker-1" else 4.3)
-    open("templates/receipt.txt").close()
+    if sys.argv[2] == "exits":
+        sys.exit("giving up")
+    open(sys.argv[2]).close()
 orders = set()
 
 
