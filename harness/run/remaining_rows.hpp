@@ -4,14 +4,13 @@
 #include <cstddef>
 #include <string_view>
 
-#include "checkers/invariants/applications.hpp"
 #include "harness/run/run_record.hpp"
 
 namespace faultrig {
 
 // An eventual invariant may wait for a lease of a minute to expire, and for a backlog to drain.
 // This is also the default `within_ms` of an application.
-inline constexpr Duration default_idle_time = max_redelivery_time;
+inline constexpr Duration default_idle_time = std::chrono::seconds(75);
 // After faults, a queue may look for expired leases only once a minute, and then retry later.
 inline constexpr Duration max_interrupted_job_wait = std::chrono::minutes(3);
 

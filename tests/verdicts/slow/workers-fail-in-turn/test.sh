@@ -4,7 +4,7 @@ require python3
 printf '%s\n' 'run = { target = "./target.toml", duration_ms = 6000, rate = 20, seed = 1 }' \
   'nemesis.script = [{ at_ms = 500, fault = "pause-one", for_ms = 500, targets = ["api"] }]' >plan.toml
 expect_exit 2 faultrig run --plan plan.toml
-expect_output 'kept ending with exit 1 after healing'
+expect_output 'kept ending with exit status 1 after healing'
 # A file of the project is no bug, but one that exists nowhere is.
 touch receipt.txt
 run=(faultrig run ./target.toml --faults none --duration 4s --rate 20 --seed 1)
