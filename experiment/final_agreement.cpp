@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,37 +16,40 @@
 namespace faultrig {
 namespace {
 
-// The final reads of one node since its value last changed.
-struct SteadyReads {
+// The final reads that returned one value. A load balancer may return several.
+struct Sightings {
   const Operation* first = nullptr;
   const Operation* last = nullptr;
 };
 
-std::map<std::string, SteadyReads> steady_reads(const History& history) {
-  std::map<std::string, SteadyReads> nodes;
+// The value that was seen last comes first.
+std::vector<Sightings> final_values(const History& history, std::set<std::string>& nodes) {
+  std::map<Value, Sightings> by_value;
   for (const Operation& one : history.operations()) {
-    if (one.f != "read" && one.outcome != Outcome::fail) nodes.clear();
+    if (one.f != "read" && one.outcome != Outcome::fail) by_value.clear();
     if (one.outcome != Outcome::ok || one.f != "read" || !is_final_read(one)) continue;
-    SteadyReads& reads = nodes[who_answered(one)];
-    if (reads.first == nullptr || reads.first->output != one.output) reads.first = &one;
-    reads.last = &one;
+    by_value.try_emplace(one.output, Sightings{&one}).first->second.last = &one;
+    nodes.insert(who_answered(one));
   }
-  return nodes;
+  std::vector<Sightings> values;
+  values.reserve(by_value.size());
+  for (const auto& [value, sightings] : by_value) values.push_back(sightings);
+  std::ranges::sort(values, std::greater(), [](const auto& one) { return one.last->invoked_at; });
+  return values;
 }
 
-bool differ_for(Duration length, const SteadyReads& one, const SteadyReads& other) {
+bool coexist_for(Duration length, const Sightings& one, const Sightings& other) {
   const Time from = std::max(*one.first->complete_time, *other.first->complete_time);
-  const Time to = std::min(one.last->invoke_time, other.last->invoke_time);
-  return one.last->output != other.last->output && to - from >= length;
+  return std::min(one.last->invoke_time, other.last->invoke_time) - from >= length;
 }
 
-Told describe(const SteadyReads& one, const SteadyReads& other, Duration deadline) {
-  const std::string values =
-      fmt::format("{} shows {}, {} shows {}", who_answered(*one.last), one.last->output.to_string(),
-                  who_answered(*other.last), other.last->output.to_string());
+Told describe(const Operation& one, const Operation& other, Duration deadline) {
+  const std::string values = fmt::format(
+      "{} shows {}, {} {}shows {}", who_answered(one), one.output.to_string(), who_answered(other),
+      one.node == other.node ? "also " : "", other.output.to_string());
   return {fmt::format("final reads differ, and did not change in another {}: {}",
                       short_time(deadline), values),
-          {*one.last, *other.last},
+          {one, other},
           values};
 }
 
@@ -53,31 +58,34 @@ Told describe(const SteadyReads& one, const SteadyReads& other, Duration deadlin
 void check_final_agreement(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
   if (!compares_final_values(plan)) return;
-  const std::map<std::string, SteadyReads> nodes = steady_reads(run.history);
+  std::set<std::string> nodes;
+  const std::vector<Sightings> values = final_values(run.history, nodes);
   PropertyFindings findings;
-  bool do_all_agree = true;
-  for (auto one = nodes.begin(); one != nodes.end(); ++one) {
-    do_all_agree = do_all_agree && one->second.last->output == nodes.begin()->second.last->output;
-    const auto other = std::find_if(nodes.begin(), one, [&](const auto& node) {
-      return differ_for(plan.convergence, node.second, one->second);
+  for (auto one = values.begin(); one != values.end(); ++one) {
+    const auto other = std::find_if(values.begin(), one, [&](const Sightings& later) {
+      return coexist_for(plan.convergence, later, *one);
     });
     if (other == one) continue;
     findings.add("disagreement", std::nullopt,
-                 [&] { return describe(other->second, one->second, plan.convergence); });
+                 [&] { return describe(*one->last, *other->last, plan.convergence); });
   }
-  if (nodes.size() < 2) {
-    run.record.warnings.emplace_back(
-        "[convergence] was not checked: the run has no final values of two nodes to compare");
+  const bool ends_in_disagreement =
+      values.size() > 1 &&
+      values[0].last->invoke_time - values[1].last->invoke_time < plan.convergence;
+  if (ends_in_disagreement) {
+    findings.leave_open(
+        "the final reads differ, but were still changing; an update with an unknown outcome may "
+        "have arrived late");
+  } else if (nodes.size() < 2 && findings.count("disagreement") == 0) {
+    if (run.judgement.validity == Validity::invalid) return;
+    run.record.warnings.push_back(fmt::format(
+        "[convergence] was not checked: {}",
+        nodes.empty() ? "there is no final read" : "only " + *nodes.begin() + " got final reads"));
     return;
   }
-  if (!do_all_agree && findings.count("disagreement") == 0) {
-    findings.leave_open(
-        "the nodes' final reads differ, but were still changing; an update with an unknown outcome "
-        "may have arrived late");
-  }
   const Verdict& verdict = run.judgement.verdicts.emplace_back(
-      std::move(findings).verdict(std::string(checks::convergence), "final reads, node by node",
-                                  {{"nodes compared", std::to_string(nodes.size())}}));
+      std::move(findings).verdict(std::string(checks::convergence), "final reads, value by value",
+                                  {{"nodes read", std::to_string(nodes.size())}}));
   run.judgement.validity = worst(run.judgement.validity, verdict.validity);
 }
 

@@ -2,7 +2,7 @@
 // that the updates with unknown outcomes explain, so they do not notice that the nodes differ.
 //
 // Such an update may also arrive between two final reads. Nodes therefore violate the deadline only
-// if they return different values, and still return the same ones a whole deadline later. See
+// if two different values are each read again a whole deadline later. See
 // workloads/final_operations.hpp for that second round. Cost: linear in the history.
 #pragma once
 

@@ -142,8 +142,8 @@ bool ProgressWatch::is_service(const Event& event) const {
   const bool is_aborted =
       event.error &&
       error_prefix(*event.error) == error_name(static_cast<std::int64_t>(ErrorCode::abort));
-  if (is_aborted && (is_unavailable_error(*event.error) || defers_request(*event.error)))
-    return false;
+  if (is_aborted && is_unavailable_error(*event.error)) return false;
+  if (event.error && defers_request(*event.error)) return false;
   if (is_aborted) return is_script_ || event.f == "acquire" || event.f == "release";
   return shows_service(event);
 }

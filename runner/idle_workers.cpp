@@ -123,6 +123,22 @@ bool reports_default_address(const std::string& line) {
                                {"refused", "no such file", "enoent", "can't connect"});
 }
 
+// Whether the line is about a refused connection to a bundled database at a port that it lacks.
+// Ports of five digits are left out, since Sentinel and management APIs have such ones.
+bool reports_wrong_port(const std::string& line, const RunRecord& record,
+                        const TargetManifest& manifest) {
+  if (!strings::contains(strings::lower_case(line), "refused")) return false;
+  return std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
+    const Service* const service = service_of_node(manifest, node.name);
+    if (service == nullptr || service->recipe.empty()) return false;
+    const std::string ip = node.address.substr(0, node.address.find(':'));
+    const LogExpression port(fmt::format(R"(\b(?:{}|{})\W+(?:port )?(\d{{4}})\b)",
+                                         strings::replace_all(ip, ".", "\\."), node.name));
+    const std::optional<std::int64_t> number = port.exact_integer_in(line);
+    return number && *number != service->node.port;
+  });
+}
+
 // Returns what a worker still logs at the end if it has a wrong login, database or address, which
 // no fault changes. Otherwise returns an empty string.
 std::string rejected_settings(const RunRecord& record, const TargetManifest& manifest) {
@@ -139,7 +155,9 @@ std::string rejected_settings(const RunRecord& record, const TargetManifest& man
     for (const std::string& line : node.log_tail | std::views::reverse) {
       if (line.empty() || line.starts_with(' ') || line.starts_with('\t')) continue;  // a stack
       if (lines_left-- == 0) break;
-      if (!rejection.matches_line(line) && !reports_default_address(line)) continue;
+      if (!rejection.matches_line(line) && !reports_default_address(line) &&
+          !reports_wrong_port(line, record, manifest))
+        continue;
       return fmt::format(
           "the worker {} cannot use a service that it needs, so check its `environment`. It "
           "logged: {}",

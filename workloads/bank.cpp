@@ -123,6 +123,16 @@ OnEvent::Listener note_unsent_transfers(std::shared_ptr<Ledger> ledger) {
   };
 }
 
+FinalPhase marked_final_reads(const WorkloadSettings& settings) {
+  FinalPhase last;
+  last.steps = [](std::size_t, std::size_t) {
+    return std::vector<OperationSpec>{{"read", Value("final")}};
+  };
+  last.quiet = std::max<Duration>(quiet_before_final_reads, settings.convergence);
+  last.patience = settings.settle;
+  return last;
+}
+
 // The final reads wait until the balances have stopped changing, since a snapshot may be stale.
 void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
                      Workload& workload) {
@@ -131,12 +141,7 @@ void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
   workload.main =
       std::make_unique<OnEvent>(std::move(workload.main), note_unsent_transfers(ledger));
   workload.probe = probe_with({"read"});
-  FinalPhase last;
-  last.steps = [](std::size_t, std::size_t) {
-    return std::vector<OperationSpec>{{"read", Value("final")}};
-  };
-  last.quiet = std::max<Duration>(quiet_before_final_reads, settings.convergence);
-  last.patience = settings.settle;
+  FinalPhase last = marked_final_reads(settings);
   last.max_lag = bank.within > Duration{} ? bank.within : max_snapshot_lag;
   last.waits_for_agreement = bank.within == Duration{};
   last.is_behind = [ledger, may_overdraw = bank.may_overdraw](const LastAnswers& answers) {
@@ -200,7 +205,11 @@ WorkloadMaker read_bank_workload(const RunPlan& plan) {
     }
     workload.sieve = bank_sieve();
     workload.checkers.push_back(std::make_unique<BankChecker>(rules_of(bank)));
-    if (bank.checks_transfers && bank.has_final_reads) check_transfers(bank, settings, workload);
+    if (bank.checks_transfers && bank.has_final_reads) {
+      check_transfers(bank, settings, workload);
+    } else if (settings.compares_final_values && bank.has_final_reads) {
+      set_final_value_reads(settings, marked_final_reads(settings), workload);
+    }
     workload.checkers.push_back(std::make_unique<ActivityChecker>(required_kinds(
         settings, {{"read", bank.read_weight}, {"transfer", bank.transfer_weight}})));
     return workload;

@@ -231,8 +231,12 @@ class OneObject {
       }
       with = one_of_each(with);
       without = one_of_each(without);
-      std::string versions = fmt::format("element {} is shown by {} and not by {}",
-                                         element.to_string(), names_of(with), names_of(without));
+      std::string versions =
+          names_of(with) == names_of(without)
+              ? fmt::format("element {} is shown only by some reads of {}", element.to_string(),
+                            names_of(with))
+              : fmt::format("element {} is shown by {} and not by {}", element.to_string(),
+                            names_of(with), names_of(without));
       return Told(
           fmt::format("final reads differ in {}: {}", count_of(shows.size(), "element"), versions),
           story_of(element, with, without), std::move(versions));

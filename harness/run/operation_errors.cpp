@@ -44,10 +44,13 @@ bool defers_request(std::string_view error) {
   const int status = http_status_in(error);
   if (status / 100 == 3 || status == misdirected) return true;
   const std::string text = strings::replace_all(strings::lower_case(std::string(error)), "_", " ");
-  if (strings::contains_any(text, {"taken", "held", "busy", "locked", "owner"})) return false;
-  return status / 100 == 5 || status == too_many_requests ||
-         strings::contains_any(text, {"not leader", "not the leader", "notleader", "no leader",
-                                      "not primary", "not the primary", "no quorum"});
+  if (strings::contains_any(
+          text, {"not leader", "not the leader", "notleader", "no leader", "not primary",
+                 "not the primary", "no primary", "not master", "no master", "no quorum"})) {
+    return true;
+  }
+  return (status / 100 == 5 || status == too_many_requests) &&
+         !strings::contains_any(text, {"taken", "held", "busy", "locked", "owner"});
 }
 
 bool reports_exhausted_quota(std::string_view error) {

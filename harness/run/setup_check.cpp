@@ -392,9 +392,11 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
   if (rejections.count++ == 0) rejections.first = event.time;
   rejections.nodes.insert(request.node);
   // A grant that could not be read leaves the lock taken, so the refusals only follow from it.
-  const bool follows_grant = event.f == "acquire" && is_lock_refusal(event.error.value_or("")) &&
-                             is_unreadable_response(rejections.last.error.value_or(""));
-  if (!follows_grant) rejections.last = event;
+  // A follower's redirect says less than the leader's response, too.
+  const std::string error = event.error.value_or("");
+  const bool says_less = (event.f == "acquire" && is_lock_refusal(error)) || defers_request(error);
+  if (!says_less || !is_unreadable_response(rejections.last.error.value_or("")))
+    rejections.last = event;
   rejections.last.time = event.time;
   if (!is_always_rejected(kind)) return;
   const bool is_unimplemented = http_status_in(event.error.value_or("")) == 501;

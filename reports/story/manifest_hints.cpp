@@ -379,8 +379,10 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "the value, or that the value is the first column of the query.";
   }
   if (is_about_reads && (shows_no_write || reads_show_no_write(report.operations))) {
-    return "No read returned any value that was written. Either the system keeps no writes, or "
-           "the requests under [client] have a wrong field, path or query.";
+    return std::string(
+               "No read returned any value that was written. Either the system keeps no writes, or "
+               "the requests under [client] have a wrong field, path or query.") +
+           (report.record->nodes.size() > 2 ? " If reads go to a replica, check its log." : "");
   }
   if ((is_about_reads && are_nodes_separate(report.operations)) ||
       (verdict.checker == "counter" && are_counters_separate(report.operations))) {

@@ -536,6 +536,7 @@ int reads_that_lost_oldest_rows(const InvalidRun& run) {
   std::map<Value, Time> first_sent, last_sent;
   std::map<std::string, std::map<Value, Time>> listed_since;  // by node
   std::map<std::string, Time> last_read;
+  std::set<std::pair<std::string, Value>> left;  // after healing, by node
   int count = 0;
   for (const Operation& one : run.copy_of_operations()) {
     const Time ended = one.complete_time.value_or(one.invoke_time);
@@ -550,6 +551,8 @@ int reads_that_lost_oldest_rows(const InvalidRun& run) {
     Time oldest = Time::max();
     for (const Value& row : one.output.as_list()) {
       if (!first_sent.contains(row) || rows.contains(row)) continue;
+      // Unless it was sent again, it is on only some replicas behind a load balancer.
+      if (left.contains({one.node, row}) && last_sent[row] < run.record().healed) return 0;
       const auto earlier = gone.extract(row);
       rows[row] = earlier.empty() ? ended : earlier.mapped();
       oldest = std::min(oldest, std::max(rows[row], last_sent[row]));
@@ -558,6 +561,7 @@ int reads_that_lost_oldest_rows(const InvalidRun& run) {
     if (!follows_healing || rows.size() >= length_before) continue;
     if (std::ranges::any_of(gone, [&](const auto& row) { return first_sent[row.first] > oldest; }))
       return 0;
+    for (const auto& [row, since] : gone) left.emplace(one.node, row);
     ++count;
   }
   return count;

@@ -8,5 +8,5 @@ expect_output 'checks .*convergence'
 expect_exit 1 "${run[@]}" --set target.mode=diverges
 expect_output 'INVALID: convergence'
 expect_exit 1 "${run[@]}" --set target.mode=diverges -w bank --set workload.total=8000 \
-  --set 'client.read=GET /balances'
+  --set 'client.read=GET /balances' --set workload.check_transfers=false
 expect_output 'INVALID: convergence'

@@ -58,7 +58,9 @@ def route(method, path, body):
         if mode == "diverges" and node == "n3":
             kept.append(body)
             return 500, "cannot reach the primary"
-        return update(path, body) if node == "n1" else (421, "ask n1")
+        if node == "n1":
+            return update(path, body)
+        return (409, "not the leader") if mode == "conflict" else (421, "ask n1")
 
 
 if node != "n1":

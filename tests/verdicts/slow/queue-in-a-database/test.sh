@@ -60,6 +60,10 @@ sed -i 's/password authentication failed/getaddrinfo ENOTFOUND dbb/' target.toml
 run 2 --settle 1s
 sed -i 's/ENOTFOUND dbb/ENOTFOUND metrics.example.com/' target.toml
 run 1 --settle 1s
+sed -i 's/getaddrinfo ENOTFOUND metrics.example.com/connect ECONNREFUSED db:5433/' target.toml
+run 2 --settle 1s
+sed -i 's/db:5433/db:5432/' target.toml
+run 1 --settle 1s
 
 # A dependency that is not declared gets no link faults.
 sed -i '/^drains/d; s/^depends_on = .*/environment.DB = "{db.url}"/' target.toml
