@@ -107,7 +107,7 @@ bool may_only_lack_work(const JudgedRun& run) {
     if (verdict.validity != Validity::invalid || verdict.checker == checks::invariants) return true;
     const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
     return broken != nullptr && std::ranges::all_of(broken->findings, [](const auto& one) {
-             return one.property == "lost" || one.property == "stalled";
+             return one.property == "lost" || one.property == "stalled" || one.property == "late";
            });
   });
 }
