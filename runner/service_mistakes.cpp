@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <variant>
@@ -18,6 +19,7 @@
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "runner/service_startup.hpp"
+#include "runner/unset_variable.hpp"
 
 namespace faultrig {
 namespace {
@@ -184,6 +186,21 @@ std::string explain_by_missing_setting(const JudgedRun& run, const TargetManifes
                      crashes.front().node, printable(crashes.front().message));
 }
 
+std::string explain_by_unset_variable(const JudgedRun& run, const TargetManifest& manifest) {
+  if (!run.record.crashes || !fails_only_to_run(run)) return "";
+  std::string explanation;
+  for (const Crash& crash : run.record.crashes->distinct) {
+    const Service* const service = service_of_node(manifest, crash.node);
+    if (service == nullptr) return "";
+    const std::optional<std::string> variable = unset_variable_behind(crash, *service);
+    if (!variable) return "";
+    explanation =
+        fmt::format("{} crashed in a line that uses {}, which its `environment` lacks: {}",
+                    crash.node, *variable, printable(crash.message));
+  }
+  return explanation;
+}
+
 // A worker may exit at a limit of its own, or because another replica is the active one.
 std::string explain_by_intended_exits(const JudgedRun& run, const TargetManifest& manifest) {
   if (!run.record.recovery || run.record.recovery->failed_starts.empty()) return "";
@@ -310,8 +327,8 @@ void doubt_service_mistakes(JudgedRun& run, const TargetManifest& manifest) {
   if (run.judgement.validity != Validity::invalid) return;
   for (const auto explain :
        {explain_by_late_job, explain_by_unstarted_service, explain_by_slow_worker,
-        explain_by_missing_setting, explain_by_working_directory, explain_by_intended_exits,
-        explain_by_emptied_folder}) {
+        explain_by_missing_setting, explain_by_unset_variable, explain_by_working_directory,
+        explain_by_intended_exits, explain_by_emptied_folder}) {
     const std::string explanation = explain(run, manifest);
     if (!explanation.empty())
       return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);
