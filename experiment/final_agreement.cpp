@@ -53,11 +53,24 @@ Told describe(const Operation& one, const Operation& other, Duration deadline) {
           values};
 }
 
+// The other workloads have their own checker, which does not know why one node got all reads.
+void explain_single_reader(JudgedRun& run) {
+  const auto verdict =
+      std::ranges::find(run.judgement.verdicts, checks::convergence, &Verdict::checker);
+  if (verdict == run.judgement.verdicts.end() || verdict->validity != Validity::unknown) return;
+  std::set<std::string> nodes;
+  for (const Operation& one : run.history.operations()) nodes.insert(one.node);
+  nodes.erase("");
+  if (nodes.size() != 1) return;
+  verdict->reasons.push_back(fmt::format(
+      "all clients use {}; list the replicas in `ask`, or remove [convergence]", *nodes.begin()));
+}
+
 }  // namespace
 
 void check_final_agreement(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
-  if (!compares_final_values(plan)) return;
+  if (!compares_final_values(plan)) return explain_single_reader(run);
   std::set<std::string> nodes;
   const std::vector<Sightings> values = final_values(run.history, nodes);
   PropertyFindings findings;

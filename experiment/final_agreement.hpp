@@ -10,8 +10,9 @@
 
 namespace faultrig {
 
-// Adds the verdict `convergence`, or a warning if no nodes could be compared. It does nothing
-// unless `compares_final_values` holds for the run's plan.
+// Adds the verdict `convergence`, or a warning if no nodes could be compared. Unless
+// `compares_final_values` holds for the run's plan, it only explains a verdict without a
+// comparison.
 void check_final_agreement(JudgedRun& run);
 
 }  // namespace faultrig
