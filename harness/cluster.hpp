@@ -173,6 +173,10 @@ class LinkControl {
                                                                   const std::string& /*to*/) {
     return {};
   }
+  // Returns nothing if the backend does not see the packets' contents.
+  virtual std::optional<LinkUse> use(const std::string& /*from*/, const std::string& /*to*/) const {
+    return std::nullopt;
+  }
   // Clears every rule, and delivers the packets that jams were holding.
   virtual void heal_links() = 0;
 };

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "harness/random.hpp"
 
@@ -70,6 +71,14 @@ struct LinkCounters {
   std::uint64_t accounted_for() const {
     return forwarded + dropped_by_cut + rejected + lost + dropped_by_queue + waiting;
   }
+};
+
+// What one host has tried to send to another, whether or not it arrived.
+struct LinkUse {
+  bool carried_data = false;
+  // The TCP ports of the receiver that refused the sender repeatedly and never accepted anyone.
+  // Empty if the sender has reached the receiver on another port.
+  std::vector<int> closed_ports = {};
 };
 
 // The random decisions of a rule for one packet. The caller handles blocks, rate limits and queues.

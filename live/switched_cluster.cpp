@@ -156,6 +156,13 @@ Connectivity SwitchedCluster::probe(std::chrono::milliseconds patience) {
   return measure_connectivity(pairs, patience);
 }
 
+std::optional<LinkUse> SwitchedCluster::use(const std::string& from, const std::string& to) const {
+  if (!machines_.contains(from) || !machines_.contains(to)) return std::nullopt;
+  LinkUse use = switch_.use(machine(from).port, machine(to).port);
+  std::erase(use.closed_ports, address_of(to).port);
+  return use;
+}
+
 std::string SwitchedCluster::why_unreachable(const NodeName& node) {
   std::vector<ListeningSocket> sockets;
   machine(known(node)).space.inside([&] { sockets = listening_sockets(); });

@@ -101,17 +101,6 @@ bool has_untouched_backlog(const JudgedRun& run, const TargetManifest& manifest)
          std::ranges::all_of(run.judgement.verdicts, is_explained);
 }
 
-// Whether work is missing or an invariant is broken, and nothing else is wrong.
-bool may_only_lack_work(const JudgedRun& run) {
-  return std::ranges::all_of(run.judgement.verdicts, [](const Verdict& verdict) {
-    if (verdict.validity != Validity::invalid || verdict.checker == checks::invariants) return true;
-    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
-    return broken != nullptr && std::ranges::all_of(broken->findings, [](const auto& one) {
-             return one.property == "lost" || one.property == "stalled" || one.property == "late";
-           });
-  });
-}
-
 // Each node has its own loopback address, so no database or broker listens there. Other ports may
 // be those of a monitoring agent that the run lacks.
 bool reports_default_address(const std::string& line) {
@@ -168,6 +157,16 @@ std::string rejected_settings(const RunRecord& record, const TargetManifest& man
 }
 
 }  // namespace
+
+bool may_only_lack_work(const JudgedRun& run) {
+  return std::ranges::all_of(run.judgement.verdicts, [](const Verdict& verdict) {
+    if (verdict.validity != Validity::invalid || verdict.checker == checks::invariants) return true;
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    return broken != nullptr && std::ranges::all_of(broken->findings, [](const auto& one) {
+             return one.property == "lost" || one.property == "stalled" || one.property == "late";
+           });
+  });
+}
 
 void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest) {
   if (const std::string why = rejected_settings(run.record, manifest);

@@ -12,4 +12,7 @@ namespace faultrig {
 // stays invalid.
 void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest);
 
+// Returns whether work is missing or an invariant is broken, and nothing else is wrong.
+bool may_only_lack_work(const JudgedRun& run);
+
 }  // namespace faultrig

@@ -160,8 +160,13 @@ std::optional<TcpSegment> parse_tcp(std::span<const std::byte> packet) {
     return std::nullopt;
   }
   const auto segment = packet.first(header->total_length).subspan(header->length);
-  return TcpSegment{get32(segment, 0), (get8(segment, 13) & tcp_flag::syn) != 0,
-                    segment.size() > std::size_t{get8(segment, 12)} / 16 * 4};
+  const auto has = [&](int flags) { return (get8(segment, 13) & flags) == flags; };
+  return TcpSegment{
+      .ports = get32(segment, 0),
+      .opens = has(tcp_flag::syn),
+      .has_data = segment.size() > std::size_t{get8(segment, 12)} / 16 * 4,
+      .accepts = has(tcp_flag::syn | tcp_flag::acknowledge),
+      .refuses = has(tcp_flag::reset | tcp_flag::acknowledge) && get32(segment, 4) == 0};
 }
 
 std::vector<std::byte> reset_in_place_of(std::span<const std::byte> packet) {

@@ -43,6 +43,8 @@ struct TcpSegment {
   std::uint32_t ports;  // source and destination, which identify the connection on a link
   bool opens;           // SYN
   bool has_data;
+  bool accepts;  // SYN-ACK
+  bool refuses;  // the reset with which a closed port answers a SYN
 };
 // Returns nothing for another protocol, a later fragment or a truncated header.
 std::optional<TcpSegment> parse_tcp(std::span<const std::byte> packet);

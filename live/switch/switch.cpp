@@ -342,6 +342,11 @@ LinkCounters Switch::counters(PortId from, PortId to) const {
   return counters;
 }
 
+LinkUse Switch::use(PortId from, PortId to) const {
+  return implementation_->between_bursts(
+      [&](const Forwarding& forwarding) { return forwarding.use(from, to); });
+}
+
 std::vector<std::chrono::nanoseconds> Switch::take_lost_replies(PortId from, PortId to) {
   std::vector<Instant> times = implementation_->between_bursts(
       [&](Forwarding& forwarding) { return forwarding.take_lost_replies(from, to); });

@@ -62,6 +62,7 @@ class Switch {
   void set_rule(PortId from, PortId to, const LinkRule& rule);
   LinkRule rule(PortId from, PortId to) const;
   LinkCounters counters(PortId from, PortId to) const;
+  LinkUse use(PortId from, PortId to) const;
   // Returns how long ago the link dropped each reply that it has lost since the last call.
   std::vector<std::chrono::nanoseconds> take_lost_replies(PortId from, PortId to);
   // Clears every rule. Jammed and delayed packets are delivered before this returns.
