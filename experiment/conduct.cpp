@@ -19,7 +19,6 @@
 #include "experiment/catch_up_watch.hpp"
 #include "experiment/election_watch.hpp"
 #include "experiment/judge.hpp"
-#include "experiment/link_use.hpp"
 #include "experiment/log_clock.hpp"
 #include "experiment/log_watch.hpp"
 #include "experiment/misplaced_data.hpp"
@@ -377,7 +376,6 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
   progress.note_in(record);
   catch_up.note_in(record);
   untested_links.note_in(record);
-  note_link_use(cluster, record);
 
   // These steps build on the observers' results.
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();

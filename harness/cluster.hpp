@@ -174,7 +174,7 @@ class LinkControl {
     return {};
   }
   // Returns nothing if the backend does not see the packets' contents.
-  virtual std::optional<LinkUse> use(const std::string& /*from*/, const std::string& /*to*/) const {
+  virtual std::optional<LinkUse> use(const std::string& /*from*/, const std::string& /*to*/) {
     return std::nullopt;
   }
   // Clears every rule, and delivers the packets that jams were holding.

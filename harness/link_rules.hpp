@@ -73,12 +73,20 @@ struct LinkCounters {
   }
 };
 
+// A port that has refused a host, and has never accepted anyone.
+struct ClosedPort {
+  int number = 0;
+  bool is_udp = false;
+  bool is_open_elsewhere = false;      // on another host, as some ports are only on the leader
+  std::string bound_to = {};           // the address on which it listens instead; usually empty
+  std::vector<int> alternatives = {};  // the ports on which its host does listen
+};
+
 // What one host has tried to send to another, whether or not it arrived.
 struct LinkUse {
-  bool carried_data = false;
-  // The TCP ports of the receiver that refused the sender repeatedly and never accepted anyone.
-  // Empty if the sender has reached the receiver on another port.
-  std::vector<int> closed_ports = {};
+  bool has_connected = false;         // it has opened a TCP connection that carried data
+  std::vector<int> udp_targets = {};  // the first few ports to which it has sent datagrams
+  std::vector<ClosedPort> closed_ports = {};
 };
 
 // The random decisions of a rule for one packet. The caller handles blocks, rate limits and queues.

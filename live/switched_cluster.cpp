@@ -156,10 +156,18 @@ Connectivity SwitchedCluster::probe(std::chrono::milliseconds patience) {
   return measure_connectivity(pairs, patience);
 }
 
-std::optional<LinkUse> SwitchedCluster::use(const std::string& from, const std::string& to) const {
+std::optional<LinkUse> SwitchedCluster::use(const std::string& from, const std::string& to) {
   if (!machines_.contains(from) || !machines_.contains(to)) return std::nullopt;
   LinkUse use = switch_.use(machine(from).port, machine(to).port);
-  std::erase(use.closed_ports, address_of(to).port);
+  const NodeAddress own = address_of(to);
+  for (ClosedPort& port : std::exchange(use.closed_ports, {})) {
+    // The connectivity probes try a node's own port even if it has none, as on a worker.
+    if (!port.is_udp && port.number == own.port) continue;
+    if (port.is_udp && status(to).state != NodeState::running) continue;
+    std::vector<ListeningSocket> sockets;
+    machine(to).space.inside([&] { sockets = port.is_udp ? udp_sockets() : listening_sockets(); });
+    if (is_closed(sockets, own.ip, port)) use.closed_ports.push_back(std::move(port));
+  }
   return use;
 }
 

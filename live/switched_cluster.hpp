@@ -57,8 +57,8 @@ class SwitchedCluster : public LiveCluster,
   LinkCounters counters(const std::string& from, const std::string& to) const override {
     return switch_.counters(machine(from).port, machine(to).port);
   }
-  // Leaves out the receiver's own port, which the connectivity probes try even on a worker.
-  std::optional<LinkUse> use(const std::string& from, const std::string& to) const override;
+  // Compares the refused ports with the receiver's sockets, so call it while the nodes run.
+  std::optional<LinkUse> use(const std::string& from, const std::string& to) override;
   // Returns how long ago the link dropped each reply that it has lost since the last call.
   std::vector<std::chrono::nanoseconds> take_lost_replies(const std::string& from,
                                                           const std::string& to) override {

@@ -222,7 +222,16 @@ void note_watch_of_queue(JudgedRun& run) {
                   seconds(watched)));
 }
 
-// Such a node may be a standby, so this is only a warning.
+// Whether the node has tried to reach its peers, and never has.
+bool is_cut_off(const RunRecord& record, const std::string& node, const std::string& error) {
+  if (!record.links || record.nodes.size() < 2 || !record.links->is_isolated(node)) return false;
+  return std::ranges::count(record.links->refused, node, &RefusedCall::caller) > 0 ||
+         strings::contains_any(strings::lower_case(error),
+                               {"refused", "unreachable", "no route", "timed out", "enotfound",
+                                "not known", "name resolution", "no such host"});
+}
+
+// Such a node may be a standby, so this is usually only a warning.
 void warn_of_idle_nodes(JudgedRun& run) {
   constexpr std::size_t min_errors = 20;
   std::set<std::string> working;
@@ -235,6 +244,12 @@ void warn_of_idle_nodes(JudgedRun& run) {
   for (const auto& [node, failed] : errors) {
     if (working.contains(node) || failed.size() < min_errors) continue;
     const std::string error = failed.back()->error.value_or("");
+    if (is_cut_off(run.record, node, error)) {
+      return doubt_activity(
+          run, fmt::format("the node {} never served a request and never reached another node, so "
+                           "check the addresses that it is given; the last ended with {}",
+                           node, printable(error_for_users(error))));
+    }
     const char* const consequence = mentions_role(error)
                                         ? "its copy of the data was not tested"
                                         : "unless it is a standby, check its setup";

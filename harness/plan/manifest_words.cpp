@@ -193,7 +193,11 @@ std::string substitute(std::string_view text, const std::map<std::string, std::s
     if (value == values.end()) {
       std::vector<std::string> known;
       for (const auto& [key, unused] : values) known.push_back(key);
-      const std::string nearest = nearest_word(name, known);
+      const bool means_address = name.ends_with(".host") || name.ends_with(".ip");
+      const std::string nearest =
+          nearest_word(means_address ? std::string(name.substr(0, name.rfind('.'))) + ".address"
+                                     : std::string(name),
+                       known);
       throw UsageError(fmt::format("unknown placeholder {{{}}}", name),
                        nearest.empty() ? fmt::format("expected one of: {}", fmt::join(known, ", "))
                                        : fmt::format("did you mean {{{}}}?", nearest));

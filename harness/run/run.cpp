@@ -832,6 +832,7 @@ class RunInProgress {
     if (record_.ready) {
       watch_.look_at_everything();
       attempt([&] { note_missing_nodes(); });
+      attempt([&] { record_.links = read_node_links(parts_.cluster); });
       for (std::string& remark : parts_.cluster.diagnostics().remarks()) {
         record_.warnings.push_back(std::move(remark));
       }

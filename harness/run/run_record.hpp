@@ -18,6 +18,7 @@
 #include "harness/faults/fault_injector.hpp"
 #include "harness/node/host_wire.hpp"
 #include "harness/plan/plan.hpp"
+#include "harness/run/link_use.hpp"
 #include "harness/run/recovery.hpp"
 
 namespace faultrig {
@@ -58,13 +59,6 @@ struct NodeRecord {
 
 // Adds `cause` to the node's `end_causes`, unless it is unknown.
 void note_end(NodeRecord& node, EndCause cause);
-
-// A TCP port to which a node kept connecting, although nothing ever listened there.
-struct ClosedPort {
-  NodeName caller;
-  NodeName server;
-  int port = 0;
-};
 
 // A violation of one of the system's internal invariants, found in the nodes' state or events.
 struct BrokenInvariant {
@@ -256,8 +250,7 @@ struct RunRecord {
   std::optional<CpuUse> cpu;
   std::optional<Time> slowed_down;  // when fast clocks went back to normal speed
   // These are inputs of the verdict and are not stored.
-  std::vector<ClosedPort> closed_ports = {};
-  bool has_silent_nodes = false;            // there are several, and none sent another any data
+  std::optional<NodeLinks> links = {};
   std::set<NodeName> without_clients = {};  // nodes that clients were told never to ask
   Duration harness_delay{};  // for how long requests were overdue in the main phase; see SendDelay
 };

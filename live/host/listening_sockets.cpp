@@ -14,7 +14,7 @@
 namespace faultrig::live {
 namespace {
 
-constexpr std::string_view state_listen = "0A", state_established = "01";
+constexpr std::string_view state_listen = "0A", state_established = "01", state_unconnected = "07";
 
 // "0100007F" is 127.0.0.1, in the byte order of the machine; of IPv6 only "everywhere" and
 // mapped IPv4 addresses matter.
@@ -30,9 +30,7 @@ std::string address_in(const std::string& hex) {
                      bytes >> 24);
 }
 
-}  // namespace
-
-std::vector<ListeningSocket> read_listening(std::string_view table) {
+std::vector<ListeningSocket> read_sockets(std::string_view table, std::string_view wanted) {
   std::vector<ListeningSocket> sockets;
   std::istringstream lines{std::string(table)};
   for (std::string line; std::getline(lines, line);) {
@@ -40,12 +38,40 @@ std::vector<ListeningSocket> read_listening(std::string_view table) {
     std::string number, local, remote, state;
     words >> number >> local >> remote >> state;
     const std::size_t colon = local.find(':');
-    if (state != state_listen || colon == std::string::npos) continue;
+    if (state != wanted || colon == std::string::npos) continue;
     ListeningSocket socket{address_in(local.substr(0, colon)), 0};
     std::from_chars(local.data() + colon + 1, local.data() + local.size(), socket.port, 16);
     sockets.push_back(std::move(socket));
   }
   return sockets;
+}
+
+}  // namespace
+
+std::vector<ListeningSocket> read_listening(std::string_view table) {
+  return read_sockets(table, state_listen);
+}
+
+std::vector<ListeningSocket> udp_sockets() {
+  return read_sockets(
+      text_of_process("/proc/thread-self/net/udp") + text_of_process("/proc/thread-self/net/udp6"),
+      state_unconnected);
+}
+
+bool is_closed(const std::vector<ListeningSocket>& sockets, const std::string& ip,
+               ClosedPort& port) {
+  constexpr std::size_t max_alternatives = 4;
+  std::set<int> reachable;
+  for (const ListeningSocket& socket : sockets) {
+    if (socket.ip == ip || socket.ip == "0.0.0.0") {
+      reachable.insert(socket.port);
+    } else if (socket.port == port.number) {
+      port.bound_to = socket.ip;
+    }
+  }
+  if (reachable.size() <= max_alternatives)
+    port.alternatives = {reachable.begin(), reachable.end()};
+  return !reachable.contains(port.number);
 }
 
 std::vector<ListeningSocket> listening_sockets() {

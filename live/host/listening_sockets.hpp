@@ -1,4 +1,4 @@
-// Lists the listening and connected TCP sockets of a network namespace, from /proc.
+// Lists the listening and connected sockets of a network namespace, from /proc.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/link_rules.hpp"
 #include "live/client_network.hpp"
 
 namespace faultrig::live {
@@ -18,10 +19,17 @@ struct ListeningSocket {
   friend bool operator==(const ListeningSocket&, const ListeningSocket&) = default;
 };
 
-// Returns the listening sockets in the calling thread's namespace.
+// Returns the listening TCP sockets in the calling thread's namespace.
 std::vector<ListeningSocket> listening_sockets();
 // Parses the text of /proc/net/tcp or tcp6, and skips lines that are not sockets.
 std::vector<ListeningSocket> read_listening(std::string_view table);
+
+// Returns the UDP sockets without a fixed peer in the calling thread's namespace.
+std::vector<ListeningSocket> udp_sockets();
+// Returns whether none of a host's sockets can be reached at this IP address and port. In that case
+// it sets the port's `bound_to` and `alternatives`.
+bool is_closed(const std::vector<ListeningSocket>& sockets, const std::string& ip,
+               ClosedPort& port);
 
 // Returns the remote ports of the established TCP connections in the calling thread's namespace, by
 // remote address.

@@ -21,7 +21,7 @@ PortId Forwarding::add_port(std::string name, Ipv4 address, bool hears_groups) {
   }
   names_.push_back(std::move(name));
   if (hears_groups) group_members_.push_back(id);
-  closed_ports_.add_host();
+  port_use_.add_host();
   links_.emplace_back();
   for (auto& row : links_) row.resize(names_.size());
   return id;
@@ -67,7 +67,7 @@ void Forwarding::pass_to_all(PortId from, std::span<const std::byte> packet, Ins
 void Forwarding::pass(PortId from, PortId to, std::span<std::byte> packet, Instant now) {
   Link& link = links_[from][to];
   const std::uint64_t number = link.counters.entered++;
-  closed_ports_.see(from, to, packet);
+  port_use_.see(from, to, packet);
   if (link.clear && link.counters.waiting == 0) {
     if (output_.watches()) see_sent(from, packet, "");
     deliver(from, to, packet, false, "");

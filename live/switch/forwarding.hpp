@@ -24,8 +24,8 @@
 #include <vector>
 
 #include "harness/link_rules.hpp"
-#include "live/switch/closed_ports.hpp"
 #include "live/switch/packet.hpp"
+#include "live/switch/port_use.hpp"
 #include "live/switch/switch.hpp"
 
 namespace faultrig::live {
@@ -72,7 +72,7 @@ class Forwarding {
   void heal(Instant now);
   const LinkRule& rule(PortId from, PortId to) const { return link(from, to).rule; }
   const LinkCounters& counters(PortId from, PortId to) const { return link(from, to).counters; }
-  LinkUse use(PortId from, PortId to) const { return closed_ports_.use(from, to); }
+  LinkUse use(PortId from, PortId to) const { return port_use_.use(from, to); }
   // Returns the times at which the link has lost replies since the last call.
   std::vector<Instant> take_lost_replies(PortId from, PortId to) {
     return std::exchange(links_.at(from).at(to).lost_replies, {});
@@ -162,7 +162,7 @@ class Forwarding {
   std::vector<std::vector<Link>> links_;      // [from][to]
   std::vector<Waiting> wire_;                 // a heap by LaterDue
   std::uint64_t next_order_ = 0;
-  ClosedPorts closed_ports_;
+  PortUse port_use_;
 };
 
 }  // namespace faultrig::live

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t smallest_ip_header = 20;
 constexpr std::size_t smallest_tcp_header = 20;
-constexpr std::size_t icmp_header = 8;
+constexpr std::size_t icmp_header = 8, udp_header = 8;
 constexpr std::uint8_t time_to_live = 64;
 
 std::uint8_t get8(std::span<const std::byte> bytes, std::size_t at) {
@@ -180,6 +180,30 @@ std::vector<std::byte> reset_in_place_of(std::span<const std::byte> packet) {
   put8(reset, 13, tcp_flag::reset | tcp_flag::acknowledge);
   put_tcp_checksum(header, reset);
   return answer;
+}
+
+std::optional<UdpPorts> parse_udp(std::span<const std::byte> packet) {
+  const auto header = parse_ipv4(packet);
+  if (!header || header->protocol != IPPROTO_UDP || header->fragment_offset != 0 ||
+      header->total_length - header->length < udp_header) {
+    return std::nullopt;
+  }
+  return UdpPorts{get16(packet, header->length), get16(packet, header->length + 2)};
+}
+
+std::optional<std::uint16_t> unreachable_udp_port(std::span<const std::byte> packet) {
+  constexpr std::uint16_t port_unreachable = 0x0303;  // the type and the code
+  const auto header = parse_ipv4(packet);
+  if (!header || header->protocol != IPPROTO_ICMP || header->fragment_offset != 0 ||
+      header->total_length - header->length < icmp_header + smallest_ip_header ||
+      get16(packet, header->length) != port_unreachable) {
+    return std::nullopt;
+  }
+  // The message quotes only the start of the datagram, which parse_ipv4 would refuse.
+  const auto quoted = packet.first(header->total_length).subspan(header->length + icmp_header);
+  const std::size_t ports = std::size_t{get8(quoted, 0)} % 16 * 4;
+  if (get8(quoted, 9) != IPPROTO_UDP || quoted.size() < ports + udp_header) return std::nullopt;
+  return get16(quoted, ports + 2);
 }
 
 bool flip_payload_bit(std::span<std::byte> packet, std::uint64_t bit) {

@@ -52,6 +52,16 @@ std::optional<TcpSegment> parse_tcp(std::span<const std::byte> packet);
 // the packet.
 std::vector<std::byte> reset_in_place_of(std::span<const std::byte> packet);
 
+struct UdpPorts {
+  std::uint16_t source;
+  std::uint16_t destination;
+};
+// Returns nothing for another protocol, a later fragment or a truncated header.
+std::optional<UdpPorts> parse_udp(std::span<const std::byte> packet);
+// Returns the port that an ICMP "port unreachable" reports as closed to UDP, and nothing for any
+// other packet.
+std::optional<std::uint16_t> unreachable_udp_port(std::span<const std::byte> packet);
+
 // Flips one bit after the IP header without updating the checksum, so that the receiver's kernel
 // detects it. Returns false if there is no payload.
 bool flip_payload_bit(std::span<std::byte> packet, std::uint64_t bit);

@@ -31,5 +31,5 @@ expect_exit 0 faultrig run ./target.toml --nodes 1 --faults none --duration 7500
 expect_exit 254 faultrig run ./target.toml -w delete --set 'client.delete=GET /{key}'
 expect_output 'is the same request as'
 sed -i 's/{address:n1}/10.77.1.99/' target.toml
-expect_exit 0 faultrig run ./target.toml --nodes 2 --faults none --duration 6s --rate 50
+expect_exit 2 faultrig run ./target.toml --nodes 2 --faults none --duration 6s --rate 50
 expect_output 'n2 never served a request'
