@@ -87,12 +87,13 @@ void understand_maelstrom(RunFlags& flags) {
   take_topology(flags);
   apply_challenge(flags);
   if (!names_program(flags.target)) return;
-  // Most such programs keep all they know in memory, and there no fault comes unasked either.
+  // Maelstrom injects no fault by default. Most such programs keep their state in memory, so a
+  // search gets only partitions.
   const bool is_asked = flags.faults || !flags.plan.empty() ||
                         std::ranges::any_of(flags.settings, [](const std::string& setting) {
                           return setting.starts_with("nemesis.");
                         });
-  if (!is_asked) flags.faults = "none";
+  if (!is_asked) flags.faults = flags.search ? "partition" : "none";
   // Many send everything they know to everybody: at our usual rate they choke on a busy machine,
   // and a slow cluster looks like one that loses data.
   if (flags.plan.empty()) flags.fields.try_emplace("--rate", "100");

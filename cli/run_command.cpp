@@ -43,6 +43,10 @@ ExitCode run_plan_attempts(Experiment experiment, const RunFlags& flags,
         "attempts with varied faults run one at a time; --threads applies with --faults or "
         "--search\n");
   }
+  const RunPlan& plan = experiment.plan;
+  if (plan.expected_attempts > 1 && plan.faults.empty() && !is_scripted(plan) && !output.quiet) {
+    fmt::print("these attempts inject no faults; add some with --faults\n");
+  }
   if (experiment.plan.expected_attempts == 1 || flags.threads.value_or(1) == 1 || variation ||
       traits.is_deterministic || traits.uses_remote_hosts) {
     return run_attempts(*make_runner(std::move(experiment), output), seed, attempts);

@@ -153,7 +153,7 @@ void note_declined_final_reads(JudgedRun& run) {
 // A run that is unknown for lack of useful reads quotes the error that those mostly got instead.
 void quote_usual_error(JudgedRun& run) {
   constexpr std::size_t min_errors = 10;
-  if (run.record.simulation || !run.record.plan.has_own_system()) return;
+  if (run.record.simulation || !run.record.plan.has_own_nodes()) return;
   for (Verdict& verdict : run.judgement.verdicts) {
     const bool is_final = verdict.why.cause == UnknownCause::no_recovery;
     if (verdict.validity != Validity::unknown || verdict.reasons.size() != 1 ||

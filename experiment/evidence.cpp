@@ -94,7 +94,7 @@ using Kinds = std::map<std::string, OperationCounts>;
 
 // Those that succeeded at all and none of which was tried after the first fault, where there are
 // no others that do the same: what one kind writes, another may have written.
-Names untried(const Kinds& kinds, bool OperationRole::*does) {
+Names untried(const Kinds& kinds, bool OperationRole::* does) {
   Names names;
   for (const auto& [name, kind] : kinds) {
     if (kind.ok == 0 || !(role_of(name).*does)) continue;
@@ -253,7 +253,7 @@ bool has_led_clients_elsewhere(const std::string& node, std::span<const Operatio
 bool keeps_timing_out(const std::string& node, std::span<const Operation> operations,
                       const RunRecord& record) {
   constexpr std::ptrdiff_t min_timeouts = 5;
-  if (record.simulation || !record.connected || !record.plan.has_own_system()) return false;
+  if (record.simulation || !record.connected || !record.plan.has_own_nodes()) return false;
   return std::ranges::count_if(operations, [&](const Operation& operation) {
            return operation.node == node && operation.invoke_time >= *record.connected &&
                   transport_failure_of(operation.error.value_or("")) == TransportFailure::timed_out;
@@ -319,7 +319,10 @@ struct ReadsOfNode {
 };
 
 std::map<std::string, ReadsOfNode> reads_by_node(std::span<const Operation> operations,
-                                                 Time healed) {
+                                                 const RunRecord& record) {
+  const Time healed = *record.connected;
+  // A program without a manifest has no statuses. Its error 13 says that the handler has failed.
+  const bool is_program = !record.plan.has_own_system();
   std::map<std::string, ReadsOfNode> nodes;
   for (const Operation& read : operations) {
     if (read.f != "read") continue;
@@ -333,8 +336,9 @@ std::map<std::string, ReadsOfNode> reads_by_node(std::span<const Operation> oper
     const std::string error = read.error.value_or("");
     node.may_be_standby |= mentions_role(error);
     const int status = http_status_in(error);
-    const bool is_missing =
-        is_unreadable_response(error) || error_prefix(error) == "key-does-not-exist";
+    const bool is_missing = is_unreadable_response(error) ||
+                            error_prefix(error) == "key-does-not-exist" ||
+                            (is_program && error_prefix(error) == "crash" && !mentions_role(error));
     if (is_missing && is_after_healing) node.missing_after_healing.push_back(&read);
     if (is_missing || status == 200 || status == 404 || status == 500) node.errors.push_back(&read);
   }
@@ -346,9 +350,9 @@ std::map<std::string, ReadsOfNode> reads_by_node(std::span<const Operation> oper
 void doubt_unreadable_nodes(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict) {
   constexpr std::size_t min_reads = 5;
-  if (record.simulation || !record.connected || !record.plan.has_own_system()) return;
-  const auto nodes = reads_by_node(operations, *record.connected);
-  const auto any_node = [&](bool ReadsOfNode::*property) {
+  if (record.simulation || !record.connected || !record.plan.has_own_nodes()) return;
+  const auto nodes = reads_by_node(operations, record);
+  const auto any_node = [&](bool ReadsOfNode::* property) {
     return std::ranges::any_of(nodes, [&](const auto& one) { return one.second.*property; });
   };
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
@@ -375,7 +379,7 @@ void doubt_unreadable_nodes(std::span<const Operation> operations, const RunReco
 // servers omit the field for an empty result.
 void doubt_malformed_values(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict) {
-  if (record.simulation || !record.plan.has_own_system()) return;
+  if (record.simulation || !record.plan.has_own_nodes()) return;
   std::map<std::pair<std::string, std::string>, Time> readable_since;  // by node and operation
   std::vector<const Operation*> malformed;
   for (const Operation& operation : operations) {
@@ -405,7 +409,7 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
 // An outage beyond `progress.within` that the host may have caused is no anomaly, but no pass.
 // Neither is a lag beyond `within_ms`.
 void doubt_outage_on_busy_host(const RunRecord& record, Verdict& verdict) {
-  if (!record.plan.has_own_system()) return;
+  if (!record.plan.has_own_nodes()) return;
   for (const std::string& warning : record.warnings) {
     if (warning.starts_with(progress_unchecked) && strings::contains(warning, host_overloaded)) {
       add_doubt(verdict, {UnknownCause::undecided, std::string(checks::progress)}, warning);

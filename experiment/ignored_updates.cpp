@@ -151,7 +151,7 @@ std::string describe_ignored_transfers(std::span<const Operation> operations, co
 void doubt_ignored_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict) {
   const RunPlan& plan = record.plan;
-  if (record.simulation || !plan.has_own_system() || !plan.workload_script.empty()) return;
+  if (record.simulation || !plan.has_own_nodes() || !plan.workload_script.empty()) return;
   const std::string reason = plan.workload == "lock"    ? describe_ignored_releases(operations)
                              : plan.workload == "cart"  ? describe_ignored_deletions(operations)
                              : plan.workload == "kafka" ? describe_ignored_commits(operations)

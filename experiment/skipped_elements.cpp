@@ -55,7 +55,7 @@ class EarliestEnds {
 
 void doubt_skipped_elements(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict) {
-  if (record.simulation || record.plan.workload != "queue" || !record.plan.has_own_system() ||
+  if (record.simulation || record.plan.workload != "queue" || !record.plan.has_own_nodes() ||
       !record.recovered || record.interrupted || record.dropped) {
     return;
   }

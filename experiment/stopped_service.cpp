@@ -32,7 +32,7 @@ constexpr Duration long_silence_under_faults = std::chrono::minutes(1);
 constexpr Duration min_time_stuck = std::chrono::seconds(2);
 
 bool is_users_random_load(const RunRecord& record) {
-  return !record.simulation && record.plan.has_own_system() && record.plan.workload_script.empty();
+  return !record.simulation && record.plan.has_own_nodes() && record.plan.workload_script.empty();
 }
 
 constexpr int locked_status = 423, insufficient_storage = 507;

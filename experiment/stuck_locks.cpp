@@ -181,7 +181,7 @@ std::string describe_stuck_lock(std::span<const Operation> operations, const Run
 
 void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
                        Verdict& verdict) {
-  if (record.simulation || !record.plan.has_own_system()) return;
+  if (record.simulation || !record.plan.has_own_nodes()) return;
   const std::string symptom = describe_stuck_lock(operations, record);
   if (!symptom.empty()) add_doubt(verdict, {UnknownCause::undecided, possible_anomaly}, symptom);
 }

@@ -145,6 +145,8 @@ void check_target(const RunPlan& plan, const TargetManifest& manifest) {
   const NodeSettings settings{{}, target_options(plan, manifest), plan.workload};
   try {
     target->check(settings, around);
+  } catch (const NotSimulatableError&) {
+    throw;  // no option is to blame, and the grader has its own advice
   } catch (const UsageError& error) {
     throw place_to_blame(*target, settings, around, plan, manifest)
         .error(fmt::format("target `{}`: {}", manifest.name, error.message), error.hint);

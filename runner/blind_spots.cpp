@@ -259,6 +259,24 @@ void warn_of_idle_nodes(JudgedRun& run) {
   }
 }
 
+void warn_of_unused_nodes(JudgedRun& run) {
+  RunRecord& record = run.record;
+  std::set<std::string> used;
+  for (const Operation& one : run.history.operations()) used.insert(one.node);
+  std::vector<std::string> unused;
+  int candidates = 0;
+  for (const NodeRecord& node : record.nodes) {
+    if (std::ranges::count(record.unasked_services, node.service) > 0) continue;
+    ++candidates;
+    if (!used.contains(node.name)) unused.push_back(node.name);
+  }
+  if (unused.empty() || record.plan.clients >= candidates || !record.plan.workload_script.empty())
+    return;
+  record.warnings.push_back(fmt::format(
+      "no client used {}, whose data was therefore not checked; try --clients {}",
+      unused.size() > 3 ? fmt::format("{} nodes", unused.size()) : listed(unused), candidates));
+}
+
 }  // namespace
 
 void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients) {
@@ -297,6 +315,7 @@ void doubt_reused_etag(JudgedRun& run, const live::ClientRun& clients) {
 
 void warn_of_blind_spots(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
+  if (plan.has_own_nodes() && run.judgement.validity == Validity::valid) warn_of_unused_nodes(run);
   if (!plan.has_own_system()) return;
   const bool has_registers = plan.workload == "register" || plan.workload == "cache";
   if (has_registers && run.judgement.validity == Validity::unknown) explain_unreadable_key(run);

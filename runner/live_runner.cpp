@@ -310,6 +310,12 @@ class LiveRunner final : public InProcessRunner {
       record.hints.emplace_back(
           "no faults were injected; try --faults partition, or kill, pause, clock and packet");
     }
+    if (names_program(plan.target) && record.environment_error &&
+        strings::contains(record.environment_error->message, "exited unexpectedly")) {
+      record.hints.emplace_back(
+          "each node starts in an empty folder of its own, so a launcher must find its files by "
+          "absolute paths");
+    }
     std::string note = live::isolation_note(manifest, plan, *tap.clients);
     if (!note.empty()) record.hints.push_back(std::move(note));
     record.costs.emplace().first_operation =

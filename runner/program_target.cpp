@@ -30,6 +30,12 @@ bool is_program(const fs::path& path) {
   return fs::is_regular_file(path, error) && ::access(path.c_str(), X_OK) == 0;
 }
 
+bool is_script(const fs::path& file) {
+  constexpr std::string_view endings[] = {".py",  ".js",  ".mjs", ".cjs", ".ts",   ".rb",  ".pl",
+                                          ".php", ".lua", ".sh",  ".jar", ".java", ".clj", ".exs"};
+  return strings::is_among(file.extension().string(), endings);
+}
+
 // The command that a target is; empty when it is none.
 std::vector<std::string> command_of(const std::string& target) {
   if (names_manifest(target) || names_compose_file(target)) return {};
@@ -111,12 +117,13 @@ std::string target_of_program(const std::string& program, std::vector<std::strin
       throw UsageError(fmt::format("there is no program `{}` in PATH", program),
                        fmt::format("for a program in this folder, write ./{}", program));
     }
-    const auto script = std::ranges::find_if(arguments, [](const std::string& word) {
-      std::error_code error;
-      return fs::is_regular_file(word, error);
-    });
-    if (script != arguments.end()) *script = fs::absolute(*script).lexically_normal();
   }
+  // Nodes start in their own folders. Another argument may name a file that each node creates.
+  const auto script = std::ranges::find_if(arguments, [&](const std::string& word) {
+    std::error_code error;
+    return fs::is_regular_file(word, error) && (path != program || is_script(word));
+  });
+  if (script != arguments.end()) *script = fs::absolute(*script).lexically_normal();
   if (!is_program(path)) refuse_path(path);
   path = fs::absolute(path).lexically_normal();
   if (arguments.empty()) return path;

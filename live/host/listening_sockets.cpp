@@ -61,6 +61,7 @@ std::vector<ListeningSocket> udp_sockets() {
 bool is_closed(const std::vector<ListeningSocket>& sockets, const std::string& ip,
                ClosedPort& port) {
   constexpr std::size_t max_alternatives = 4;
+  constexpr int first_ephemeral = 32768;
   std::set<int> reachable;
   for (const ListeningSocket& socket : sockets) {
     if (socket.ip == ip || socket.ip == "0.0.0.0") {
@@ -69,9 +70,12 @@ bool is_closed(const std::vector<ListeningSocket>& sockets, const std::string& i
       port.bound_to = socket.ip;
     }
   }
+  const bool is_open = reachable.contains(port.number);
+  // The kernel chooses these for sockets that only send.
+  if (port.is_udp) reachable.erase(reachable.lower_bound(first_ephemeral), reachable.end());
   if (reachable.size() <= max_alternatives)
     port.alternatives = {reachable.begin(), reachable.end()};
-  return !reachable.contains(port.number);
+  return !is_open;
 }
 
 std::vector<ListeningSocket> listening_sockets() {

@@ -267,7 +267,7 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
   if (verdict.checker == checks::faults && !lacks_faults) return;
   if (verdict.why == WhyUnknown{UnknownCause::nothing_shown, unchecked_subject}) return;
   if (verdict.checker == checks::activity && report.record->faults.empty() &&
-      report.record->plan.has_own_system()) {
+      !report.record->simulation && report.record->plan.has_own_system()) {
     if (!verdict.reasons.empty() && strings::contains(verdict.reasons.front(), " stopped at ")) {
       chapter.suggestions.emplace_back(
           "These requests worked at first, so read the logs from that time.");

@@ -45,8 +45,8 @@ std::string advice_on_missing(const std::set<std::string>& kinds) {
   std::string list;
   for (const std::string& kind : kinds) list += (list.empty() ? "\"" : ", \"") + kind + "\"";
   return fmt::format(
-      "The system does not support {}. Add unsupported = [{}] to its target.toml so that clients "
-      "do not send such requests.",
+      "The system does not support {}. If that is intended, add unsupported = [{}] to its "
+      "manifest, or set their weight in the workload to 0.",
       listed(std::vector<std::string>(kinds.begin(), kinds.end())), list);
 }
 
@@ -89,6 +89,7 @@ std::string advice_on_failures(std::span<const Operation> operations) {
   std::map<std::string_view, std::size_t> codes;
   std::size_t all = 0;
   std::vector<const Operation*> rejected;  // with a status that more time does not cure
+  std::vector<const Operation*> malformed;
   for (const Operation& operation : operations) {
     if (operation.outcome == Outcome::ok) continue;
     if (has_hopeless && successful.contains(operation.f)) continue;
@@ -97,6 +98,12 @@ std::string advice_on_failures(std::span<const Operation> operations) {
     const int status = http_status_in(operation.error.value_or(""));
     if (status == 500 || status == 202 || status == 404 || status == 405 || status / 100 == 3)
       rejected.push_back(&operation);
+    if (code_of(operation) == "malformed reply") malformed.push_back(&operation);
+  }
+  if (has_hopeless && malformed.size() * 2 > all) {
+    return fmt::format("The responses to `{}` could not be read. One ended with {}",
+                       malformed.front()->f,
+                       shown(error_for_users(malformed.front()->error.value_or(""))));
   }
   if (has_hopeless && rejected.size() * 3 > all) {
     if (http_status_in(rejected.front()->error.value_or("")) == 202) {

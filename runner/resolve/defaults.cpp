@@ -439,6 +439,11 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
     plan.ready = manifest.ready_within;
   }
   fit_to_machines(plan, experiment.machines.machines, counts_nodes);
+  // A node without a client would never be read.
+  if (plan.has_own_nodes() && !plan.is_given(&RunPlan::clients) && manifest.services.empty() &&
+      plan.workload_script.empty() && !traits_of(plan.backend).is_deterministic) {
+    plan.clients = std::max(plan.clients, plan.nodes);
+  }
   if (has_default_faults) leave_out_idle(manifest, plan);
   promise_consistency(plan, manifest);
   decide_on_transfers(manifest, plan);
