@@ -87,7 +87,9 @@ std::string describe_ignored_commits(std::span<const Operation> operations) {
     bool is_overdue = false;
   };
   std::map<std::pair<std::string, Value>, Log> logs;  // by node and key
+  constexpr int min_empty_listings = 50;  // for logs that are in use for less than that delay
   bool has_listed_any = false;
+  int empty_listings = 0;
   for (const Operation& one : operations) {
     if (one.outcome != Outcome::ok || !one.key) continue;
     Log& log = logs[{one.node, *one.key}];
@@ -103,7 +105,8 @@ std::string describe_ignored_commits(std::span<const Operation> operations) {
       return fmt::format("{} listed a committed offset of log {} at {}, but none at {}", one.node,
                          printable(one.key->to_string()), seconds(*log.listed),
                          seconds(one.invoke_time));
-    } else if (one.invoke_time > *log.committed + min_delay) {
+    } else if (one.invoke_time > *log.committed + min_delay ||
+               (one.invoke_time > *log.committed && ++empty_listings >= min_empty_listings)) {
       log.is_overdue = true;
     }
   }

@@ -273,7 +273,7 @@ void warn_of_unused_nodes(JudgedRun& run) {
   if (unused.empty() || record.plan.clients >= candidates || !record.plan.workload_script.empty())
     return;
   record.warnings.push_back(fmt::format(
-      "no client used {}, whose data was therefore not checked; try --clients {}",
+      "{} had no client and went unchecked; try --clients {}",
       unused.size() > 3 ? fmt::format("{} nodes", unused.size()) : listed(unused), candidates));
 }
 

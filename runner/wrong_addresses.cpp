@@ -185,7 +185,7 @@ void doubt_wrong_addresses(JudgedRun& run, const TargetManifest& manifest) {
   }
   const auto is_suspect = [&](const RefusedCall& call) {
     return !call.port.is_open_elsewhere &&
-           (validity != Validity::valid || !links.calls.contains({call.caller, call.server}));
+           (validity != Validity::valid || !links.has_exchanged(call.caller, call.server));
   };
   std::ranges::move(describe_ports(links, is_suspect), std::back_inserter(run.record.warnings));
   if (!worker.text.empty() && links.refused.empty()) run.record.warnings.push_back(worker.text);

@@ -7,6 +7,7 @@
 
 #include "checkers/invariants/durability.hpp"
 #include "harness/plan/plan_values.hpp"
+#include "harness/run/final_reads.hpp"
 #include "workloads/settings.hpp"
 
 namespace faultrig::declared {
@@ -28,7 +29,8 @@ Key final_reads_key() {
 }
 
 Key quiet_key() {
-  return integer("quiet_ms", 2'000, 0, ten_minutes_in_ms, "A fixed wait before the final reads.")
+  return integer("quiet_ms", default_quiet_ms, 0, ten_minutes_in_ms,
+                 "A fixed wait before the final reads.")
       .default_is("`2000`, or until the nodes converge");
 }
 

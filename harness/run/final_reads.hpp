@@ -12,6 +12,9 @@
 
 namespace faultrig {
 
+// The wait before the final reads, unless `workload.quiet_ms` gives another.
+inline constexpr int default_quiet_ms = 2'000;
+
 // Watches the operations after healing, and records when the final reads began and for how long the
 // nodes' responses had been unchanged by then.
 //

@@ -510,9 +510,17 @@ class RunInProgress {
                                            plan_.settle.count()));
   }
 
+  // Reads that are compared wait as long as the nodes may take to agree, and at least `quiet_ms`. A
+  // first round of reads may use up `settle` before that, and its last request may time out.
+  Duration time_for_convergence() const {
+    if (parts_.is_simulated || plan_.convergence.count() == 0) return plan_.convergence;
+    const milliseconds quiet(
+        plan_.workload_options.integer("quiet_ms", default_quiet_ms, 0, day_in_ms));
+    return std::max(plan_.convergence, quiet) + 2 * plan_.timeout;
+  }
+
   void final_reads() {
-    // Reads that are compared wait as long as the nodes may take to agree.
-    const Duration length = plan_.settle + plan_.convergence;
+    const Duration length = plan_.settle + time_for_convergence();
     watch_.begin_phase(RunPhase::final_reads, now() + length);
     interpreter_->route(Routing::final_reads);
     history_->expect_ok();

@@ -41,6 +41,8 @@ def listen():
 
 
 def route(method, _path, body):
+    if "standby" in mode and socket.gethostname() == "n3":
+        return 503, "this node is a standby"
     if method == "POST":
         items.add(body)
     return 200, list(items)

@@ -9,7 +9,7 @@ run 2 error "${short[@]}"
 expect_output 'n2 could not be read after healing'
 run 1 skipped --duration 2s --settle 3s --nodes 12
 run 0 skipped "${short[@]}" --clients 1
-expect_output 'no client used n1 and n2'
+expect_output 'n1 and n2 had no client'
 run 0 none "${short[@]}" --attempts 2
 expect_output 'these attempts inject no faults'
 run 1 none --nodes 3 --search --budget 40s --threads 1
