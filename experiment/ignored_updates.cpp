@@ -98,10 +98,10 @@ std::string describe_ignored_commits(std::span<const Operation> operations) {
       log.committed = one.complete_time;
     }
     if (one.f != "list_committed_offsets" || !log.committed) continue;
-    if (!one.output.is_nil()) {
+    if (!one.output.is_nil() && one.output != Value(0)) {  // 0 may stand for a missing key
       has_listed_any = true;
       if (!log.listed) log.listed = one.complete_time;
-    } else if (log.listed && one.invoke_time > *log.listed) {
+    } else if (one.output.is_nil() && log.listed && one.invoke_time > *log.listed) {
       return fmt::format("{} listed a committed offset of log {} at {}, but none at {}", one.node,
                          printable(one.key->to_string()), seconds(*log.listed),
                          seconds(one.invoke_time));

@@ -42,19 +42,20 @@ struct KafkaOptions {
 };
 
 // The offset of a log's message number `position`, when `sent` sends have begun. Most programs
-// count from 0 or 1, and then a poll can also ask for messages that are not acknowledged yet.
-// Others leave gaps, for example with one sequence for all logs.
+// count from 0 or 1, and others leave gaps, for example with one sequence for all logs. Like a real
+// consumer, a poll never starts beyond the offset after the last known message.
 std::int64_t offset_at(std::int64_t position, std::int64_t sent, const std::string& log,
                        const KafkaLogs& known) {
   const auto end = known.ends.find(log);
-  if (end == known.ends.end() || end->second <= sent) return position;
+  if (end == known.ends.end()) return 0;
+  if (end->second <= sent) return std::min(position, end->second + 1);
   const std::vector<std::int64_t>& offsets = known.offsets.at(log);
   const std::int64_t count = std::ssize(offsets);
   const std::int64_t behind = std::min(sent - position, count);
   return behind == 0 ? end->second + 1 : offsets[static_cast<std::size_t>(count - behind)];
 }
 
-// What a client commits are messages that are there.
+// With `follows_offsets`, clients commit only offsets that hold a message.
 GeneratorPtr kafka_load(const KafkaOptions& options, std::shared_ptr<const KafkaLogs> known) {
   struct Log {
     std::int64_t number = 1;
@@ -76,6 +77,12 @@ GeneratorPtr kafka_load(const KafkaOptions& options, std::shared_ptr<const Kafka
     std::string kind = draw_kind(options.kinds, random);
     const auto end = known->ends.find(key.as_string());
     if (kind == "commit_offsets" && end == known->ends.end()) kind = "list_committed_offsets";
+    if (kind == "commit_offsets" && options.follows_offsets) {
+      const std::vector<std::int64_t>& offsets = known->offsets.at(key.as_string());
+      const std::size_t behind =
+          random.below(std::min<std::size_t>(offsets.size(), near_the_end + 1));
+      return OperationSpec{kind, offsets[offsets.size() - 1 - behind], key};
+    }
     if (kind == "commit_offsets") {
       const std::int64_t lowest = std::max<std::int64_t>(0, end->second - near_the_end);
       const Value offset(random.between(std::min(lowest, end->second), end->second));

@@ -12,6 +12,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -20,6 +21,7 @@
 #include "harness/node/maelstrom_services.hpp"
 #include "harness/node/message.hpp"
 #include "targets/host/mail.hpp"
+#include "targets/host/relay.hpp"
 #include "targets/host/trace_file.hpp"
 
 namespace faultrig::host {
@@ -31,7 +33,13 @@ class AnsweredRequests {
   // A client's request, as it is handed to the program.
   void on_request(const Message& request);
   // What the program sends to a client. What is wrong with it; empty when nothing is.
-  std::string on_answer(const Message& answer);
+  // `may_be_forwarded` says that the client may have asked another node.
+  std::string on_answer(const Message& answer, bool may_be_forwarded = false);
+  bool has_asked(const std::string& client) const { return asked_.contains(client); }
+  // Returns the problem, unless one has been reported before.
+  std::string once(std::string problem) {
+    return std::exchange(has_complained_, true) ? "" : std::move(problem);
+  }
   // Called once a second. What to say of a program that never answers; empty when it may yet.
   std::string on_second();
 
@@ -64,6 +72,12 @@ constexpr std::size_t max_printed_line_size = std::size_t{64} << 20;
 constexpr std::chrono::milliseconds between_looks{250};
 constexpr int looks_a_second = 4;
 
+std::set<std::string> names_of_nodes(const HostOptions& options) {
+  std::set<std::string> names;
+  for (const auto& [name, address] : options.peers) names.insert(name);
+  return names;
+}
+
 class PlainHost {
  public:
   PlainHost(PlainProgram program, const HostOptions& options)
@@ -73,13 +87,14 @@ class PlainHost {
         looks_(context_),
         input_(context_, ::dup(program_.input)),
         output_(context_, ::dup(program_.output)),
-        received_(std::move(program_.received)) {}
+        received_(std::move(program_.received)),
+        relay_(options.self, names_of_nodes(options)) {}
 
   void run() {
     signals_.async_wait([this](error_code error, int) {
       if (!error) context_.stop();
     });
-    mail_.emplace(context_, options_, [this](const Message& message) { hand_over(message); });
+    mail_.emplace(context_, options_, [this](Message message) { receive(std::move(message)); });
     mail_->connect();
     try {
       if (program_.has_answered_init) begin();
@@ -105,6 +120,14 @@ class PlainHost {
     for (const std::string& line : program_.greetings) waiting_ += line + "\n";
     write();
     for (const Message& message : std::exchange(early_, {})) hand_over(message);
+  }
+
+  void receive(Message arrived) {
+    const std::optional<Message> message = relay_.incoming(std::move(arrived));
+    if (!message) return;
+    if (message->dest == options_.self) return hand_over(*message);
+    remark(requests_.on_answer(*message));
+    mail_->send(*message);
   }
 
   void hand_over(const Message& message) {
@@ -134,8 +157,7 @@ class PlainHost {
   void read() {
     output_.async_read_some(asio::buffer(chunk_), [this](error_code error, std::size_t size) {
       if (error == asio::error::eof) {
-        throw EnvironmentError(
-            "cannot go on:", fmt::format("the program: {}", program_.describe_exit()), 0);
+        throw EnvironmentError("the program has stopped:", program_.describe_exit(), 0);
       }
       if (error) throw EnvironmentError("cannot read", "the program's output", error.value());
       received_.append(chunk_.data(), size);
@@ -176,8 +198,13 @@ class PlainHost {
     }
     if (!program_.has_answered_init && answers_init(message)) return begin();
     if (message.dest == init_sender_name) return;
-    if (is_client(message.dest)) remark(requests_.on_answer(message));
-    mail_->send(message);
+    if (is_client(message.dest))
+      remark(requests_.on_answer(message, relay_.has_heard_of_clients()));
+    if (is_maelstrom_service(message.dest) && requests_.has_asked(message.src)) {
+      remark(requests_.once(
+          "it passes a client's request to a service, which can answer only the node itself"));
+    }
+    for (const Message& each : relay_.outgoing(std::move(message))) mail_->send(each);
   }
 
   void remark(const std::string& text) {
@@ -205,6 +232,7 @@ class PlainHost {
   asio::steady_timer looks_;
   asio::posix::stream_descriptor input_, output_;
   std::string received_, waiting_, writing_;
+  Relay relay_;
   std::deque<Message> early_;  // came before it had answered `init`
   std::size_t looked_ = 0;     // of `received_`, how many bytes are known to have no newline
   std::array<char, 65'536> chunk_{};
@@ -223,7 +251,7 @@ void AnsweredRequests::on_request(const Message& request) {
   if (requests.size() > kept_requests) requests.pop_front();
 }
 
-std::string AnsweredRequests::on_answer(const Message& answer) {
+std::string AnsweredRequests::on_answer(const Message& answer, bool may_be_forwarded) {
   const auto asked = asked_.find(answer.dest);
   const Value* number = answer.body.find("in_reply_to");
   if (asked != asked_.end() && number != nullptr && number->is_integer()) {
@@ -235,7 +263,7 @@ std::string AnsweredRequests::on_answer(const Message& answer) {
       return "";
     }
   }
-  if (std::exchange(has_complained_, true)) return "";
+  if ((may_be_forwarded && number != nullptr) || std::exchange(has_complained_, true)) return "";
   if (asked == asked_.end()) {
     return fmt::format("it sends {} to {}, which is no node, no service and no client that asked",
                        answer.type(), answer.dest);
