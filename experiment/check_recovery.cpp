@@ -101,6 +101,19 @@ void blame_setup(Verdict& verdict, const std::string& doubt, const char* subject
   std::rotate(verdict.reasons.begin(), verdict.reasons.end() - 1, verdict.reasons.end());
 }
 
+// Whether the last of the unserved requests got a malformed response, and none of its kind has ever
+// succeeded.
+bool was_never_readable(std::span<const Operation> operations,
+                        std::span<const Operation> unserved) {
+  const auto last = std::find_if(unserved.rbegin(), unserved.rend(), [](const Operation& one) {
+    return error_prefix(one.error.value_or("")) != cut_off_word;
+  });
+  return last != unserved.rend() && is_unreadable_response(last->error.value_or("")) &&
+         std::ranges::none_of(operations, [&](const Operation& one) {
+           return one.f == last->f && one.outcome == Outcome::ok;
+         });
+}
+
 // A system may forget its sessions when it restarts, and the clients do not log in again.
 bool has_lost_session(const Operation& operation) {
   const std::string error = operation.error.value_or("");
@@ -271,6 +284,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
         fmt::format("{} was running, but still refused connections {}", node, waited));
   }
   bool is_slow = false, may_be_empty = false;
+  std::string wrong_workload;
   if (recovery.unserved_since) {
     const auto first = std::ranges::find_if(operations, [&](const Operation& operation) {
       return operation.invoke_time >= *recovery.unserved_since;
@@ -283,6 +297,11 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     is_slow = may_be_too_slow({operations.begin(), first}, unserved, record.plan.timeout);
     may_be_empty = record.plan.has_own_system() &&
                    may_await_items({operations.begin(), last_ok.base()}, unserved);
+    if (record.plan.is_program() && was_never_readable(operations, unserved)) {
+      wrong_workload = fmt::format(
+          "no response to `{}` ever had the form that this workload expects; check --workload",
+          unserved.back().f);
+    }
     verdict.reasons.push_back(fmt::format("the cluster served no {} in the {}",
                                           has_updates ? "final read" : "request", waited));
     verdict.reasons.push_back(
@@ -318,6 +337,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
                     node, counted(refused.size(), serves_updates ? "read" : "request"), waited,
                     fmt::join(frequent_errors(refused), "; ")));
   }
+  std::vector<std::string> untried_nodes;
   for (const std::string& node : recovery.without_updates) {
     if (recovery.unserved_since || std::ranges::count(recovery.unresponsive, node) > 0 ||
         std::ranges::count(recovery.refusing, node) > 0) {
@@ -339,7 +359,11 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     const std::string what = working.empty() || unserved.empty()
                                  ? "updates"
                                  : fmt::format("`{}` requests", unserved.back().f);
-    is_slow = is_slow || unserved.empty() || may_be_too_slow(before, unserved, record.plan.timeout);
+    if (unserved.empty()) {
+      untried_nodes.push_back(node);
+      continue;
+    }
+    is_slow = is_slow || may_be_too_slow(before, unserved, record.plan.timeout);
     verdict.reasons.push_back(
         fmt::format("{} had served {} earlier, but served none of {} in the {}: {}", node, what,
                     unserved.size(), waited, fmt::join(frequent_errors(unserved), "; ")));
@@ -348,6 +372,15 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
   if (verdict.reasons.empty() && !recovery.pending_changes.empty()) {
     verdict.reasons.push_back(describe_pending(recovery.pending_changes.front(), record));
     membership_doubt = doubt_about(recovery.pending_changes.front(), record);
+  }
+  if (verdict.reasons.empty() && !untried_nodes.empty()) {
+    verdict.validity = Validity::unknown;
+    verdict.why = {UnknownCause::no_recovery};
+    verdict.reasons = {
+        fmt::format("too few updates were sent to {} in the {} to show that it has recovered; "
+                    "raise --rate or `recovery.within`",
+                    untried_nodes.front(), waited)};
+    return verdict;
   }
   if (verdict.reasons.empty()) {
     const bool is_whole = std::ranges::all_of(
@@ -370,6 +403,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
   }
   const bool is_only_unserved = recovery.failed_starts.empty() && recovery.not_listening.empty();
   if (is_only_unserved) blame_setup(verdict, recovery.setup_doubt);
+  if (is_only_unserved) blame_setup(verdict, wrong_workload);
   if (is_only_unserved && may_be_empty && recovery.without_updates.empty()) {
     blame_setup(verdict,
                 "the queue may simply be empty; a dequeue must then return null, within --timeout, "

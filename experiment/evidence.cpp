@@ -13,6 +13,7 @@
 #include "checkers/invariants/shown.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/ignored_updates.hpp"
+#include "experiment/lock_contention.hpp"
 #include "experiment/progress_watch.hpp"
 #include "experiment/skipped_elements.hpp"
 #include "experiment/stopped_service.hpp"
@@ -322,7 +323,7 @@ std::map<std::string, ReadsOfNode> reads_by_node(std::span<const Operation> oper
                                                  const RunRecord& record) {
   const Time healed = *record.connected;
   // A program without a manifest has no statuses. Its error 13 says that the handler has failed.
-  const bool is_program = !record.plan.has_own_system();
+  const bool is_program = record.plan.is_program();
   std::map<std::string, ReadsOfNode> nodes;
   for (const Operation& read : operations) {
     if (read.f != "read") continue;
@@ -533,6 +534,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     doubt_declined_transfers(history.operations(), record, service);
     doubt_stuck_keys(history.operations(), record, service);
     doubt_stuck_locks(history.operations(), record, service);
+    doubt_uncontended_locks(history.operations(), record, service);
     doubt_ignored_updates(history.operations(), record, service);
     doubt_outage_on_busy_host(record, service);
     const auto activity =

@@ -272,6 +272,17 @@ std::string unchecked_convergence(const RunPlan& plan, const TargetManifest& man
     return fmt::format("`convergence.within` was checked as {} s, which is the minimum",
                        min_convergence.count());
   }
+  const Options& options = plan.workload_options;
+  const auto quiet = options.milliseconds("quiet_ms", {}, {}, std::chrono::hours(24));
+  if (plan.workload != "queue" && quiet > plan.convergence) {
+    return fmt::format(
+        "`convergence.within` was checked as {} ms, since `workload.quiet_ms` is that long",
+        quiet / std::chrono::milliseconds(1));
+  }
+  if ((plan.workload == "set" || plan.workload == "counter") && options.has("within_ms"))
+    return "`workload.within_ms` was not used, since the final reads wait for `convergence.within`";
+  if (plan.workload == "kafka" && !options.boolean("final_reads", true))
+    return "[convergence] was not checked: that needs final reads";
   const auto lacks_final_state = [](const std::string& workload) {
     constexpr std::string_view names[] = {"unique_ids", "echo",      "word_count", "lock",
                                           "fencing",    "long_fork", "append",     "txn",

@@ -277,6 +277,18 @@ void warn_of_unused_nodes(JudgedRun& run) {
       unused.size() > 3 ? fmt::format("{} nodes", unused.size()) : listed(unused), candidates));
 }
 
+void warn_of_skipped_final_reads(JudgedRun& run) {
+  const RunPlan& plan = run.record.plan;
+  constexpr std::string_view workloads[] = {"counter", "bank", "kafka"};
+  const bool checks_every_read = plan.promise == "linearizable" ||
+                                 plan.workload_options.text("consistency", "") == "linearizable";
+  if (!strings::is_among(plan.workload, workloads) || checks_every_read ||
+      plan.workload_options.boolean("final_reads", true)) {
+    return;
+  }
+  run.record.warnings.emplace_back("lost updates were not checked, since `final_reads` is false");
+}
+
 }  // namespace
 
 void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients) {
@@ -315,7 +327,10 @@ void doubt_reused_etag(JudgedRun& run, const live::ClientRun& clients) {
 
 void warn_of_blind_spots(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
-  if (plan.has_own_nodes() && run.judgement.validity == Validity::valid) warn_of_unused_nodes(run);
+  if (plan.has_own_nodes() && run.judgement.validity == Validity::valid) {
+    warn_of_unused_nodes(run);
+    warn_of_skipped_final_reads(run);
+  }
   if (!plan.has_own_system()) return;
   const bool has_registers = plan.workload == "register" || plan.workload == "cache";
   if (has_registers && run.judgement.validity == Validity::unknown) explain_unreadable_key(run);

@@ -212,6 +212,11 @@ void refuse_promise(const RunPlan& plan, const Workload& usual) {
     throw place.error("`durable-writes` is checked beside a consistency model, not in its place",
                       "list it under `consistency` in the manifest");
   }
+  if (!plan.challenge.empty() && !is_promise(plan.promise)) {
+    throw place.error(
+        fmt::format("workload `{}` cannot check `{}`", plan.workload, plan.promise),
+        fmt::format("challenge {} has its own workload and consistency model", plan.challenge));
+  }
   if (!is_promise(plan.promise)) {
     std::vector<std::string> known = promise_names();
     known.emplace_back("none");
@@ -382,9 +387,10 @@ WorkloadMaker read_workload(const RunPlan& plan) {
   if (!plan.stop_on_anomaly || made().online) return made;
   throw place_of(plan, "check.stop_on_anomaly")
       .error(
-          fmt::format("workload `{}` cannot be checked while it runs, so it cannot stop at the "
+          fmt::format("workload `{}` cannot be checked {}while it runs, so it cannot stop at the "
                       "first anomaly",
-                      plan.workload),
+                      plan.workload,
+                      plan.workload == "register" ? "for this consistency model " : ""),
           "omit --stop-on-anomaly; only the linearizability of registers is checked during a run");
 }
 

@@ -111,6 +111,7 @@ WorkloadMaker read_counter_workload(const RunPlan& plan) {
       const auto sum = std::make_shared<std::int64_t>(0);
       workload.codec = std::make_unique<SummingCodec>(sum);
       workload.final_wait = 3 * counter.within;  // as long as the nodes may go on changing
+      last.quiet = std::max<Duration>(last.quiet, std::chrono::milliseconds(1));  // or nobody polls
       last.max_lag = counter.within;
       last.is_behind = [sum, can_fall = counter.deltas.negative](const LastAnswers& answers) {
         return std::ranges::any_of(answers, [&](const std::vector<Value>& of_node) {

@@ -16,6 +16,11 @@ namespace {
 constexpr Duration between_drains = std::chrono::seconds(1);
 constexpr int max_waits = 3;  // of the whole phase, in units of `within`
 
+// It takes several rounds to see that items are still arriving.
+Duration max_backlog_time(Duration within) {
+  return std::max(max_waits * within, 5 * between_drains);
+}
+
 struct Backlog {
   std::set<Value> missing;  // acknowledged, and not dequeued
   std::set<Value> early;    // dequeued, and not acknowledged
@@ -50,17 +55,18 @@ class RepeatedDrain final : public Generator {
       : drain_(std::move(drain)),
         within_(within),
         backlog_(std::move(backlog)),
+        quiet_(drain_.quiet),
         round_(final_operations(drain_)) {
     drain_.quiet = {};
   }
 
   Offer offer(const GeneratorContext& context) override {
-    if (!began_) began_ = last_arrival_ = context.now;
+    if (!began_) began_ = last_arrival_ = context.now + quiet_;
     if (context.now < next_round_) return Pending{next_round_};
     Offer offer = round_.offer(context);
     const bool is_awaited =
         backlog_->missing.size() > backlog_->unknown_dequeues &&
-        context.now < std::min(last_arrival_ + within_, *began_ + max_waits * within_);
+        context.now < std::min(last_arrival_ + within_, *began_ + max_backlog_time(within_));
     if (!std::holds_alternative<Exhausted>(offer) ||
         !(is_awaited || context.now < backlog_->watch_until))
       return offer;
@@ -84,6 +90,7 @@ class RepeatedDrain final : public Generator {
   FinalPhase drain_;
   Duration within_;
   std::shared_ptr<const Backlog> backlog_;
+  Duration quiet_;  // before the first round
   GeneratorPtr round_;
   std::optional<Time> began_;
   Time last_arrival_{}, next_round_{};
@@ -104,7 +111,7 @@ void drain_with_backlog(FinalPhase drain, Duration within, Duration watch, Workl
         }
       });
   workload.final = std::make_unique<RepeatedDrain>(std::move(drain), within, backlog);
-  workload.final_wait = max_waits * within;
+  workload.final_wait = max_backlog_time(within);
 }
 
 }  // namespace faultrig

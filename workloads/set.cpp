@@ -72,6 +72,9 @@ GeneratorPtr final_reads(const WorkloadSettings& settings, const SetOptions& set
     return std::vector<OperationSpec>{{"read", Value("final")}};
   };
   last.quiet = std::max(set.quiet, Duration(settings.convergence));
+  // Polling needs a wait that is not zero.
+  if (set.within > Duration{})
+    last.quiet = std::max<Duration>(last.quiet, std::chrono::milliseconds(1));
   last.max_lag = set.within;
   last.ignores_order = true;
   last.patience = settings.settle;
@@ -100,6 +103,8 @@ Completion SetCodec::reply(const Invocation& invocation, const Value& body) cons
     return {Outcome::ok, invocation.value, std::nullopt};
   }
   const Value* elements = body.find(elements_field_);
+  if (accepts_null_ && elements != nullptr && elements->is_nil())
+    return {Outcome::ok, Value::list({}), std::nullopt};
   if (elements == nullptr || !elements->is_list()) {
     return wrong_read_value("a list", elements_field_, body);
   }
@@ -121,14 +126,16 @@ double bytes_of_long_set(const RunPlan& plan, std::int64_t rate) {
 
 WorkloadMaker read_set_workload(const RunPlan& plan) {
   const SetOptions read = read_set_options(plan.workload_options);
-  return [set = read, settings = read_workload_settings(plan, {read.add(), "read"})] {
+  return [set = read, is_program = plan.is_program(),
+          settings = read_workload_settings(plan, {read.add(), "read"})] {
     const bool may_lag = set.may_lag && settings.convergence.count() == 0;
     const auto known = may_lag ? std::make_shared<KnownElements>() : nullptr;
     Workload workload;
     workload.has_promise_option = true;
     workload.model = "set";
     workload.may_have_pages = !set.whole_reads;
-    workload.codec = std::make_unique<SetCodec>(set.is_broadcast ? "messages" : "value", known);
+    workload.codec = std::make_unique<SetCodec>(set.is_broadcast ? "messages" : "value", known,
+                                                is_program || set.is_broadcast);
     workload.main = main_phase(settings, set_load(set));
     workload.probe = probe_with({"read"});
     if (set.has_final_reads) workload.final = final_reads(settings, set, known);

@@ -71,10 +71,13 @@ class KnownElements {
 class SetCodec : public ClientCodec {
  public:
   // `elements_field` is the field of a read's reply that has the elements: "value", or "messages"
-  // for broadcast. `known`, unless it is null, is updated from the replies.
+  // for broadcast. `known`, unless it is null, is updated from the replies. With
+  // `accepts_null`, null is an empty set, which is how Go prints one.
   explicit SetCodec(std::string elements_field = "value",
-                    std::shared_ptr<KnownElements> known = nullptr)
-      : elements_field_(std::move(elements_field)), known_(std::move(known)) {}
+                    std::shared_ptr<KnownElements> known = nullptr, bool accepts_null = false)
+      : elements_field_(std::move(elements_field)),
+        known_(std::move(known)),
+        accepts_null_(accepts_null) {}
   Value request(const Invocation& invocation) const override;
   Completion reply(const Invocation& invocation, const Value& body) const override;
   bool is_idempotent(const Invocation& invocation) const override { return invocation.f == "read"; }
@@ -82,6 +85,7 @@ class SetCodec : public ClientCodec {
  private:
   std::string elements_field_;
   std::shared_ptr<KnownElements> known_;
+  bool accepts_null_;
 };
 
 inline constexpr const char* set_summary =

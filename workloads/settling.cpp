@@ -136,6 +136,11 @@ class Settling final : public Generator {
       last_news_ = event.time;
       nothing_is_missing_ = false;
     }
+    // A round over many keys may last longer than the wait for nodes that seem to be at rest.
+    if (divergence_timeout_ > Duration{} && phase_->is_stale &&
+        phase_->is_stale(asker.reads[asker.next].key.value_or(Value()), *answer)) {
+      has_diverged_ = true;
+    }
     if (++asker.next < asker.reads.size()) return;
     asker.next = 0;
     asker.not_before = event.time + between_rounds;
@@ -184,7 +189,8 @@ class Settling final : public Generator {
       return std::clamp(last_news_ + divergence_timeout_, earliest_,
                         std::max(latest, earliest_ + 2 * divergence_timeout_));
     }
-    const Duration unrest = is_behind_ ? max_lag_ : unrest_;
+    // A shorter wait would end before the next poll could show a change.
+    const Duration unrest = is_behind_ ? std::max(max_lag_, 2 * between_rounds) : unrest_;
     const Duration silence = all_have_answered() ? unrest : std::max(unrest, phase_->patience);
     return std::clamp(last_news_ + silence, earliest_, latest);
   }

@@ -451,8 +451,7 @@ void LiveSearch::add_not_exercised(LiveSearchReport& report) const {
     if (count.effective == 0) report.not_exercised["injected, but without effect"].push_back(kind);
   }
   // A program without a manifest does not say which workloads it supports.
-  const RunPlan& plan = runner_.experiment().plan;
-  if (plan.has_own_nodes() && !plan.has_own_system()) return;
+  if (runner_.experiment().plan.is_program()) return;
   for (const std::string& workload : runner_.experiment().manifest.workloads) {
     const auto checked = checked_workloads_.find(workload);
     if (checked == checked_workloads_.end()) {

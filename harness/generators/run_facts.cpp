@@ -14,7 +14,11 @@ constexpr Duration default_settling_time = std::chrono::seconds(10);
 bool is_bundled(const RunPlan& plan) { return plan.target.find('/') == std::string::npos; }
 
 Duration unrest_of(const RunPlan& plan) {
-  const bool is_said = plan.convergence.count() > 0 || plan.workload_options.has("quiet_ms") ||
+  // With `within_ms` as well, missing updates are still awaited after the fixed wait.
+  const bool is_fixed =
+      plan.workload_options.has("quiet_ms") &&
+      (!plan.workload_options.has("within_ms") || traits_of(plan.backend).is_deterministic);
+  const bool is_said = plan.convergence.count() > 0 || is_fixed ||
                        plan.workload_options.text("promise", "") == "linearizable";
   const bool is_known = traits_of(plan.backend).is_simulated && is_bundled(plan);
   return is_said || is_known ? Duration{} : default_settling_time;

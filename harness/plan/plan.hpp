@@ -73,9 +73,10 @@ struct RunPlan : PlanValues {
   bool has_own_manifest() const { return names_manifest(target); }
   // Returns whether the user has set up the system, with a manifest or a compose file.
   bool has_own_system() const { return has_own_manifest() || names_compose_file(target); }
-  // Returns whether the nodes run the user's code: that of such a system, or a program without a
-  // manifest. Only a bundled target's name has no slash.
-  bool has_own_nodes() const { return has_own_system() || target.find('/') != target.npos; }
+  // Returns whether the target is a program without a manifest. A bundled name has no slash.
+  bool is_program() const { return !has_own_system() && target.find('/') != target.npos; }
+  // Returns whether the nodes run the user's code.
+  bool has_own_nodes() const { return has_own_system() || is_program(); }
 };
 
 // The backends for which a plan may have a table of options.

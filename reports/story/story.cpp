@@ -273,6 +273,10 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
           "These requests worked at first, so read the logs from that time.");
       return;
     }
+    if (!verdict.reasons.empty() && verdict.reasons.front().ends_with(" was ever invoked")) {
+      chapter.suggestions.emplace_back("Try a longer run (--duration), or a higher --rate.");
+      return;
+    }
     chapter.suggestions.emplace_back(
         "No fault was injected, so check the requests with faultrig try.");
     if (strings::contains(advice_on_failures(report.operations), "--faults")) return;
@@ -284,6 +288,11 @@ void explain_evidence(const Inactivity& evidence, const Verdict& verdict, const 
   if (lacks_faults && !verdict.reasons.empty() &&
       strings::contains_any(verdict.reasons.front(), {": failed: ", "known to hit the leader"})) {
     chapter.suggestions.emplace_back("Check what the manifest says about this fault.");
+    return;
+  }
+  if (verdict.why.cause == UnknownCause::fault_missed && report.record->faults.empty() &&
+      report.record->plan.nemesis_options.has("first_ms")) {
+    chapter.suggestions.emplace_back("Lower `nemesis.first_ms`, or raise --duration.");
     return;
   }
   // More requests would not change what these runs have shown.

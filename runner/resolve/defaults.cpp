@@ -18,6 +18,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "harness/run/final_reads.hpp"
 #include "harness/run/remaining_rows.hpp"
 #include "harness/run/setup_check.hpp"
 #include "live/clients/catalog.hpp"
@@ -245,19 +246,29 @@ void decide_on_transfers(const TargetManifest& manifest, RunPlan& plan) {
 
 // An application may apply an update in the background. The wait ends once none is missing.
 void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
+  constexpr std::int64_t max_wait_ms = 600'000;
   Options& options = plan.workload_options;
   const bool is_stated = options.has("within_ms") || options.has("quiet_ms");
   const bool is_queue =
       plan.workload == "queue" && plan.promise.empty() && plan.workload_script.empty();
   const bool may_lag = is_queue || plan.workload == "set" || plan.workload == "counter" ||
                        (plan.workload == "bank" && options.boolean("check_transfers", false));
-  if (!may_lag || is_stated) return;
+  if (!may_lag) return;
   const bool is_immediate =
       plan.promise == "linearizable" ||
       options.text("consistency", options.text("promise", "")) == "linearizable";
   const bool is_users_system = plan.has_own_system() && has_user_setup(plan, manifest) &&
                                !traits_of(plan.backend).is_simulated && !is_immediate &&
                                plan.workload_script.empty();
+  // The time to converge is granted whatever else is stated. A set and a bank wait for it anyway.
+  const auto raise_to_convergence = [&](const char* key, std::int64_t fallback) {
+    const std::int64_t time = std::min<std::int64_t>(plan.convergence.count(), max_wait_ms);
+    if (options.integer(key, fallback, 0, max_wait_ms) < time) options.set(key, time);
+  };
+  if (is_users_system && plan.workload == "counter")
+    raise_to_convergence("quiet_ms", default_quiet_ms);
+  if (is_users_system && is_queue && is_stated) raise_to_convergence("within_ms", 0);
+  if (is_stated || (plan.convergence.count() > 0 && !is_queue && plan.workload != "bank")) return;
   // Any queue may delay its items. What lies behind HTTP or a client program may have a cache or a
   // worker of its own.
   const bool has_program = manifest.client.has("command") || plan.client_options.has("command");
@@ -265,20 +276,15 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
                          (is_queue || has_program || uses_http(manifest, plan)) &&
                          (plan.nodes == 1 || plan.workload != "bank");
   // The final reads of the other workloads wait until nothing has changed for 10 s anyway.
-  constexpr Duration default_wait = std::chrono::seconds(10), max_wait = std::chrono::minutes(10);
-  constexpr Duration default_quiet = std::chrono::seconds(2);
+  constexpr Duration default_wait = std::chrono::seconds(10),
+                     max_wait = std::chrono::milliseconds(max_wait_ms);
   Duration within{};
   if (is_application(manifest) || may_defer) {
     // A --settle below its default shortens the wait, and no other does.
     const bool is_shortened = plan.is_given(&RunPlan::settle) && plan.settle < RunPlan().settle;
     within = is_shortened ? plan.settle : std::max<Duration>(plan.settle, default_idle_time);
   }
-  // A set and a bank wait for convergence by themselves.
   if (is_users_system && is_queue) within = std::max<Duration>(within, plan.convergence);
-  if (is_users_system && plan.workload == "counter" && plan.convergence > default_quiet) {
-    options.set("quiet_ms",
-                std::min<Duration>(plan.convergence, max_wait) / std::chrono::milliseconds(1));
-  }
   if (within <= (is_queue ? Duration{} : default_wait)) return;
   options.set("within_ms", std::min(within, max_wait) / std::chrono::milliseconds(1));
 }

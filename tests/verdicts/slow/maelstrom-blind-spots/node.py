@@ -24,7 +24,9 @@ for line in sys.stdin:
                 send(me, other, {"type": "copy", "message": body["message"]})
     if body["type"] == "read":
         reply["messages"] = seen
-        if me == nodes[-1] and len(seen) > 30 and flaw == "null":
+        if me == nodes[-1] and len(seen) > 30 and flaw == "text":
+            reply["messages"] = "too many"
+        if not seen and flaw == "null-if-empty":
             reply["messages"] = None
         if me == nodes[-1] and len(seen) > 30 and flaw == "error":
             reply.update(type="error", code=13, text="TypeError")

@@ -4,7 +4,8 @@ require python3
 run() { expect_exit "$1" faultrig run "$(command -v python3)" node.py "$2" -w broadcast --seed 1 "${@:3}"; }
 short=(--duration 2s --settle 3s --nodes 3)
 run 0 none "${short[@]}"
-run 2 null "${short[@]}"
+run 2 text "${short[@]}"
+run 0 null-if-empty "${short[@]}" --availability total
 run 2 error "${short[@]}"
 expect_output 'n2 could not be read after healing'
 run 1 skipped --duration 2s --settle 3s --nodes 12
