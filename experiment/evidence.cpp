@@ -95,7 +95,7 @@ using Kinds = std::map<std::string, OperationCounts>;
 
 // Those that succeeded at all and none of which was tried after the first fault, where there are
 // no others that do the same: what one kind writes, another may have written.
-Names untried(const Kinds& kinds, bool OperationRole::* does) {
+Names untried(const Kinds& kinds, bool OperationRole::*does) {
   Names names;
   for (const auto& [name, kind] : kinds) {
     if (kind.ok == 0 || !(role_of(name).*does)) continue;
@@ -353,7 +353,7 @@ void doubt_unreadable_nodes(std::span<const Operation> operations, const RunReco
   constexpr std::size_t min_reads = 5;
   if (record.simulation || !record.connected || !record.plan.has_own_nodes()) return;
   const auto nodes = reads_by_node(operations, record);
-  const auto any_node = [&](bool ReadsOfNode::* property) {
+  const auto any_node = [&](bool ReadsOfNode::*property) {
     return std::ranges::any_of(nodes, [&](const auto& one) { return one.second.*property; });
   };
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
