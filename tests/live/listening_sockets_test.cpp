@@ -37,5 +37,24 @@ TEST(ListeningSockets, tell_why_nobody_gets_through) {
   EXPECT_NE(words_for_listeners({}, wanted).find("--ready"), std::string::npos);
 }
 
+TEST(ListeningSockets, show_why_a_port_is_closed) {
+  const std::vector<ListeningSocket> sockets{
+      {"0.0.0.0", 7000}, {"10.77.1.1", 7001}, {"127.0.0.1", 7002}, {"0.0.0.0", 40000}};
+  for (const int open : {7000, 7001}) {
+    ClosedPort port{.number = open};
+    EXPECT_FALSE(is_closed(sockets, "10.77.1.1", port)) << open;
+  }
+
+  ClosedPort on_loopback{.number = 7002};
+  EXPECT_TRUE(is_closed(sockets, "10.77.1.1", on_loopback));
+  EXPECT_EQ(on_loopback.bound_to, "127.0.0.1");
+  EXPECT_EQ(on_loopback.alternatives, (std::vector{7000, 7001, 40000}));
+
+  ClosedPort misspelled{.number = 7010, .is_udp = true};
+  EXPECT_TRUE(is_closed(sockets, "10.77.1.1", misspelled));
+  EXPECT_EQ(misspelled.bound_to, "");
+  EXPECT_EQ(misspelled.alternatives, (std::vector{7000, 7001}));
+}
+
 }  // namespace
 }  // namespace faultrig::live
