@@ -233,7 +233,9 @@ ControlResult MaskedLossControls::check_unknown_outcomes(const Trial& trial, con
     }
     if (run.result.validity == Validity::unknown &&
         suspicion_in(trial.result.verdicts) != nullptr) {
-      continue;  // the run's own reason is the clearer one
+      // The run's own reason is the clearer one. If it needs no fault, more runs would repeat it.
+      if (kind == no_faults_kind && suspicion_in(run.result.verdicts) != nullptr) break;
+      continue;
     }
     const Verdict* const suspicion = suspicion_in(run.result.verdicts);
     if (kind == no_faults_kind && suspicion != nullptr && is_undecided_check(*suspicion)) {

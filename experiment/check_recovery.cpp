@@ -247,6 +247,29 @@ bool rejects_new_arguments(const FailedStart& failed, const RunRecord& record) {
             "unexpected argument", "illegal option", "invalid option"});
 }
 
+struct LateService {
+  std::size_t earlier_operations = 0;  // those of all nodes before the network was whole again
+  std::vector<Operation> failed;
+  std::optional<Time> served;  // the first success after the recovery timeout
+};
+
+LateService late_service_of(const std::string& node, const RunRecord& record,
+                            std::span<const Operation> operations) {
+  LateService late;
+  const Time deadline = *record.connected + record.recovery->timeout;
+  for (const Operation& one : operations) {
+    if (one.invoke_time < record.connected) ++late.earlier_operations;
+    if (one.invoke_time < record.connected || one.node != node) continue;
+    if (one.outcome != Outcome::ok) {
+      late.failed.push_back(one);
+    } else if (one.complete_time > deadline && !late.failed.empty()) {
+      late.served = one.complete_time;
+      break;
+    }
+  }
+  return late;
+}
+
 Verdict verdict_on(const CrashList& failures, std::string_view checker, std::string procedure) {
   Verdict verdict;
   verdict.checker = checker;
@@ -367,6 +390,18 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     verdict.reasons.push_back(
         fmt::format("{} had served {} earlier, but served none of {} in the {}: {}", node, what,
                     unserved.size(), waited, fmt::join(frequent_errors(unserved), "; ")));
+  }
+  if (verdict.reasons.empty()) {
+    for (const std::string& node : recovery.late) {
+      const LateService late = late_service_of(node, record, operations);
+      if (!late.served) continue;
+      is_slow = is_slow || may_be_too_slow(operations.first(late.earlier_operations), late.failed,
+                                           record.plan.timeout);
+      verdict.reasons.push_back(fmt::format(
+          "{} had not recovered {}: it served again only after {}, and {} failed: {}", node, waited,
+          seconds(*late.served - *record.healed), counted(late.failed.size(), "request"),
+          fmt::join(frequent_errors(late.failed), "; ")));
+    }
   }
   std::string membership_doubt;
   if (verdict.reasons.empty() && !recovery.pending_changes.empty()) {

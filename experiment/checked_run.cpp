@@ -14,6 +14,7 @@
 #include "experiment/challenges.hpp"
 #include "experiment/evidence.hpp"
 #include "experiment/final_agreement.hpp"
+#include "experiment/late_updates.hpp"
 #include "experiment/leader_faults.hpp"
 #include "experiment/misplaced_data.hpp"
 #include "experiment/service_limits.hpp"
@@ -271,28 +272,38 @@ void downgrade_losses_before_final_reads(const RunRecord& record, const History&
                                          Judgement& judgement) {
   const bool is_unfinished =
       was_cut_short(record) || was_still_draining(record, history.operations());
-  const bool skips_final_reads = record.plan.has_own_system() && record.plan.workload == "set" &&
-                                 !record.plan.workload_options.boolean("final_reads", true);
+  const RunPlan& plan = record.plan;
+  const bool is_set = plan.workload == "set", is_queue = plan.workload == "queue";
+  const bool skips_final_reads = plan.has_own_system() && (is_set || is_queue) &&
+                                 (!plan.workload_options.boolean("final_reads", true) ||
+                                  !plan.workload_options.boolean("drain", true));
   if (!is_unfinished && !skips_final_reads) return;
+  const bool lags = skips_final_reads && judgement.validity == Validity::invalid &&
+                    (is_set ? shows_adds_late : delivers_items_late)(history.operations());
   const auto may_be_late = [&](const BrokenProperties::Finding& finding) {
     const auto& cited = finding.operations;
+    const auto is_on_same_node = [&](const Operation& one) {
+      return one.node == cited.back().node && (one.f == "read" || !lags);
+    };
     return (finding.property == "lost" || finding.property == "vanished") &&
            std::ranges::none_of(cited, is_final_read) &&
-           (is_unfinished || std::ranges::count(cited, cited.back().node, &Operation::node) == 1);
+           (is_unfinished || (is_set ? std::ranges::count_if(cited, is_on_same_node) == 1 : lags));
   };
   judgement.validity = judgement.verdicts.empty() ? Validity::unknown : Validity::valid;
   for (Verdict& verdict : judgement.verdicts) {
     const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
     // A linearizable set has an option after this name, and may never be late.
     const bool was_awaited =
-        verdict.checker == "total-queue" && record.plan.workload_options.has("within_ms");
+        verdict.checker == "total-queue" && (lags || plan.workload_options.has("within_ms"));
     if (broken != nullptr && (broken->stands_alone_for == "set-full" || was_awaited) &&
         std::ranges::all_of(broken->findings, may_be_late)) {
       verdict.validity = Validity::unknown;
       verdict.reasons = {
-          !is_unfinished
-              ? "the last reads lack elements from other nodes, which may only be late; remove "
-                "`final_reads = false` to find out"
+          !is_unfinished && is_queue
+              ? "items arrive with a delay and the queue was not drained, so the missing ones may "
+                "only be late; remove `final_reads = false` or `drain = false` to find out"
+          : !is_unfinished ? "the last reads lack elements, which may only be late; remove "
+                             "`final_reads = false` to find out"
           : was_cut_short(record)
               ? "the run ended before its final reads, so the elements that its last reads "
                 "lack may only be late"

@@ -34,7 +34,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
 // Turns a verdict of lost elements into unknown if the run was cut short before its final reads.
 // The set checker treats the last reads of a history as final, but an element that they lack may
 // only be late. The same holds for a queue whose drain waits for late elements, also if they were
-// still arriving.
+// still arriving, and for a system that lags if the plan skips the final reads.
 void downgrade_losses_before_final_reads(const RunRecord& record, const History& history,
                                          Judgement& judgement);
 

@@ -266,6 +266,9 @@ std::string unchecked_consistency(const RunPlan& plan, const TargetManifest& man
 
 std::string unchecked_convergence(const RunPlan& plan, const TargetManifest& manifest) {
   if (plan.convergence.count() == 0 || !plan.has_own_system()) return "";
+  if ((plan.workload == "kafka" || plan.workload == "set") &&
+      !plan.workload_options.boolean("final_reads", true))
+    return "[convergence] was not checked: that needs final reads";
   constexpr std::string_view wait_for_quiet[] = {"set", "counter", "delete"};
   if (plan.convergence < min_convergence && !plan.workload_options.has("quiet_ms") &&
       strings::is_among(plan.workload, wait_for_quiet) && !traits_of(plan.backend).is_simulated) {
@@ -281,8 +284,6 @@ std::string unchecked_convergence(const RunPlan& plan, const TargetManifest& man
   }
   if ((plan.workload == "set" || plan.workload == "counter") && options.has("within_ms"))
     return "`workload.within_ms` was not used, since the final reads wait for `convergence.within`";
-  if (plan.workload == "kafka" && !options.boolean("final_reads", true))
-    return "[convergence] was not checked: that needs final reads";
   const auto lacks_final_state = [](const std::string& workload) {
     constexpr std::string_view names[] = {"unique_ids", "echo",      "word_count", "lock",
                                           "fencing",    "long_fork", "append",     "txn",

@@ -342,7 +342,8 @@ std::optional<std::string> formed_value(const std::string& name, const std::stri
     for (const NodePlace& place : places) {
       if (place.name == form) return place.address.ip;
     }
-    throw UsageError(fmt::format("{{address:{}}} names no node of this run", form));
+    throw UsageError(fmt::format("{{address:{}}} names no node of this run or this service", form),
+                     "for another service, write {SERVICE.address} or {SERVICE.addresses}");
   }
   if (name != "peers" && name != "others") return std::nullopt;
   const bool has_own_separator = !form.empty() && (form.back() == ' ' || form.back() == '\n');

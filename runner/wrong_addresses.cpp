@@ -124,6 +124,47 @@ std::string explain_by_unlisted_peer(const JudgedRun& run, const MissedUpdates& 
   return "";
 }
 
+// Whether a setting points every node at its own port.
+bool has_loopback_address(const TargetManifest& manifest) {
+  std::vector<std::string> texts = manifest.command;
+  for (const auto& [name, value] : manifest.environment) texts.push_back(value);
+  const std::string port = fmt::format(":{}", manifest.port);
+  return std::ranges::any_of(texts, [&](const std::string& text) {
+    return strings::contains_any(text, {"localhost" + port, "127.0.0.1" + port});
+  });
+}
+
+// Nodes that never replicated anything may have tried to, but with unusable addresses.
+std::string explain_by_failure_to_connect(const JudgedRun& run, const TargetManifest& manifest) {
+  if (has_local_anomaly(run) ||
+      !shows_separate_nodes(run.history.operations(), run.record.plan.workload)) {
+    return "";
+  }
+  const bool have_talked = !run.record.links->calls.empty();
+  const auto shows_failure = [&](const std::string& line) {
+    const std::string text = strings::lower_case(line);
+    const bool cannot_send =
+        strings::contains_any(
+            text, {"name resolution", "name or service not known", "no such host", "enotfound",
+                   "eai_again", "unknownhost", "nxdomain", "network is unreachable"}) ||
+        (strings::contains(text, "send") &&
+         strings::contains_any(text, {"invalid argument", "einval"}));
+    return (cannot_send && !have_talked) ||
+           strings::contains_any(text, {"failed to join", "unable to join", "could not join"});
+  };
+  for (const NodeRecord& node : run.record.nodes) {
+    const auto line = std::ranges::find_if(node.log_tail, shows_failure);
+    if (line == node.log_tail.end()) continue;
+    return fmt::format(
+        "no node ever showed an update that was made through another, so check the addresses that "
+        "they use; {} logged: {}",
+        node.name, printable(*line, 200));
+  }
+  if (have_talked || !has_loopback_address(manifest)) return "";
+  return "the nodes never sent each other any data, and the manifest gives them their own port on "
+         "localhost; each node has its own network, so name a peer as in {address:n1}";
+}
+
 struct IsolatedWorker {
   std::string text;
   bool logs_other_address = false;  // otherwise it may be one that does nothing
@@ -164,7 +205,9 @@ std::string explain_anomalies(const JudgedRun& run, const TargetManifest& manife
   const MissedUpdates missed(run.history.operations(), run.record.plan.workload);
   if (std::string why = explain_by_closed_ports(run, manifest, missed); !why.empty()) return why;
   if (worker.logs_other_address && may_only_lack_work(run)) return worker.text;
-  return manifest.services.empty() ? explain_by_unlisted_peer(run, missed) : "";
+  if (!manifest.services.empty()) return "";
+  const std::string why = explain_by_unlisted_peer(run, missed);
+  return why.empty() ? explain_by_failure_to_connect(run, manifest) : why;
 }
 
 }  // namespace
@@ -188,7 +231,10 @@ void doubt_wrong_addresses(JudgedRun& run, const TargetManifest& manifest) {
            (validity != Validity::valid || !links.has_exchanged(call.caller, call.server));
   };
   std::ranges::move(describe_ports(links, is_suspect), std::back_inserter(run.record.warnings));
-  if (!worker.text.empty() && links.refused.empty()) run.record.warnings.push_back(worker.text);
+  // A run that ends early may not have given the worker time to connect.
+  const bool is_complete = !run.record.environment_error && !run.record.interrupted;
+  if (is_complete && !worker.text.empty() && links.refused.empty())
+    run.record.warnings.push_back(worker.text);
 }
 
 }  // namespace faultrig

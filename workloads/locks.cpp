@@ -92,7 +92,8 @@ class IdempotentReleases final : public ForwardingCodec {
 };
 
 // An acquire may take effect after its timeout, and its retries are then declined for good. So a
-// client moves on to another lock if that happens before any client has got one.
+// client moves on to another lock if that happens before any client has got one. So does a copy of
+// the generator, since the phase may be repeated.
 class MovingOn final : public Generator {
  public:
   explicit MovingOn(GeneratorPtr inner) : inner_(std::move(inner)) {}
@@ -100,8 +101,10 @@ class MovingOn final : public Generator {
   Offer offer(const GeneratorContext& context) override {
     Offer offered = inner_.offer(context);
     if (auto* const acquire = std::get_if<OfferedOperation>(&offered)) {
-      const Client& client = clients_[acquire->worker];
-      acquire->key = Value(acquire->key.value().as_integer() + client.moves * locks_per_move);
+      if (!first_move_) first_move_ = *unused_move_;
+      const std::int64_t move = *first_move_ + clients_[acquire->worker].moves;
+      *unused_move_ = std::max(*unused_move_, move + 1);
+      acquire->key = Value(acquire->key.value().as_integer() + move * locks_per_move);
     }
     return offered;
   }
@@ -129,6 +132,8 @@ class MovingOn final : public Generator {
   GeneratorPtr inner_;
   std::map<WorkerId, Client> clients_;
   bool has_succeeded_ = false;
+  std::optional<std::int64_t> first_move_;
+  std::shared_ptr<std::int64_t> unused_move_ = std::make_shared<std::int64_t>(0);  // of all copies
 };
 
 // Everybody gets one that nobody has used yet, which is free whatever became of the others.

@@ -170,7 +170,24 @@ void Interpreter::replace_process(WorkerId id) {
 }
 
 const std::string& Interpreter::own_node_of(WorkerId id) const {
-  return own_node(id, options_.nodes, left_out_);
+  return own_node(id, moved_to_.empty() ? options_.nodes : moved_to_, left_out_);
+}
+
+std::vector<std::string> Interpreter::nodes_without_client() const {
+  std::set<std::string> taken = left_out_;
+  for (const WorkerId id : all_) {
+    if (id != nemesis_worker) taken.insert(own_node_of(id));
+  }
+  std::vector<std::string> nodes = options_.nodes;
+  std::erase_if(nodes, [&](const std::string& node) { return taken.contains(node); });
+  return nodes;
+}
+
+void Interpreter::move_clients(std::vector<std::string> nodes) {
+  moved_to_ = std::move(nodes);
+  for (const WorkerId id : all_) {
+    if (id != nemesis_worker) replace_process(id);
+  }
 }
 
 void Interpreter::leave_out(const std::set<std::string>& nodes) {

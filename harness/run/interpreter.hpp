@@ -118,6 +118,11 @@ class Interpreter {
   // Makes every worker send its requests to these nodes, round-robin. An empty list returns the
   // workers to their own nodes.
   void ask_in_turn(std::vector<std::string> nodes);
+  // Returns the nodes that clients may use, but that are no worker's own.
+  std::vector<std::string> nodes_without_client() const;
+  // Makes these the workers' own nodes, as new processes. An empty list restores the usual ones.
+  // No operation may be in flight.
+  void move_clients(std::vector<std::string> nodes);
 
   // Sets the nodes that clients must avoid. A client of such a node uses the next available one.
   void leave_out(const std::set<std::string>& nodes);
@@ -184,7 +189,8 @@ class Interpreter {
   const ClientCodec* codec_ = nullptr;  // identifies updates
   bool has_updates_ = false;            // an update has succeeded since `tell`
   bool has_leader_hint_ = false;
-  std::vector<std::string> turns_;  // see `ask_in_turn`
+  std::vector<std::string> turns_;     // see `ask_in_turn`
+  std::vector<std::string> moved_to_;  // see `move_clients`
   std::set<std::string> left_out_;
   std::optional<LeaderRouting> routing_;
   std::optional<SendDelay> delay_;

@@ -9,6 +9,9 @@ bool LeaderRouting::FollowerAnswers::only_leader_serves() const {
   return refused >= 10 * (served + 1);
 }
 
+// Changes of leader explain a few hints. With keys on two nodes, half of the requests get one.
+bool LeaderRouting::are_hints_usual() const { return hints_ >= 10 && 2 * hints_ >= successes_; }
+
 void LeaderRouting::set_mode(Routing mode) {
   mode_ = mode;
   detours_.clear();
@@ -29,6 +32,7 @@ void LeaderRouting::note(const Invocation& invocation, const Completion& complet
   if (completion.outcome == Outcome::ok) {
     if (is_follower) ++followers.served;
     last_server_ = invocation.node;
+    ++successes_;
     return;
   }
   const std::string_view error = completion.error ? *completion.error : std::string_view();
@@ -39,7 +43,10 @@ void LeaderRouting::note(const Invocation& invocation, const Completion& complet
   if (!is_refusal(error) && hint.empty()) return;  // an answer such as "another value is there"
   if (is_follower) ++followers.refused;
   std::string next;
-  if (mode_ == Routing::follow_hints) next = hint;
+  if (mode_ == Routing::follow_hints && !hint.empty()) ++hints_;
+  if (mode_ == Routing::follow_hints ||
+      (mode_ == Routing::final_reads && invocation.key && are_hints_usual()))
+    next = hint;
   if (mode_ == Routing::final_reads && followers.only_leader_serves()) {
     next = hint.empty() ? last_server_ : hint;
   }

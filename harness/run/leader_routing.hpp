@@ -9,7 +9,7 @@
 // In the final phase every client starts at its own node, because some checks need a read from
 // each. A refused client moves only if the run has shown that followers never serve that class of
 // request (reads or writes). It then goes to the named leader, or else to the node that served
-// last.
+// last. If hints are usual, each key may have its own node, so a request with a key follows them.
 //
 // Cost: a few comparisons for each operation.
 #pragma once
@@ -54,7 +54,10 @@ class LeaderRouting {
     bool only_leader_serves() const;  // true once refusals outnumber successes about ten to one
   };
 
+  bool are_hints_usual() const;
+
   Routing mode_ = Routing::follow_hints;
+  std::int64_t successes_ = 0, hints_ = 0;  // the hints are those of the main phase
   std::map<WorkerId, Detour> detours_;
   std::string last_server_;
   std::array<FollowerAnswers, 2> followers_;  // to writes, to reads

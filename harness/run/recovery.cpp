@@ -32,7 +32,8 @@ std::string recovery_failure(const RecoveryRecord& recovery) {
   if (!recovery.unresponsive.empty()) return "a node does not respond";
   if (recovery.unserved_since) return "no request is served";
   if (!recovery.refusing.empty()) return "a node refuses requests";
-  return std::string(recovery.without_updates.empty() ? "" : no_updates_name);
+  if (!recovery.without_updates.empty()) return std::string(no_updates_name);
+  return recovery.late.empty() ? "" : "a node serves again too late";
 }
 
 bool shows_service(const Event& event) {

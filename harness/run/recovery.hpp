@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,6 +59,8 @@ struct RecoveryRecord {
   // Unfinished membership changes. Those with a precedent have had the whole timeout, and the
   // others the plan's `settle`.
   std::vector<PendingChange> pending_changes = {};
+  // Nodes that had not served again when the timeout passed. They may have done so later.
+  std::set<std::string> late = {};
 };
 
 // Returns the kind of failure, such as "a node does not respond", or "" if the record shows none.

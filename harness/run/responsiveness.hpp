@@ -42,6 +42,9 @@ class Responsiveness {
   std::map<NodeName, LastOutcomes> nodes_;
 };
 
+// Whether a request ended in a way that a working node would not explain. A dequeue may block.
+bool may_show_outage(const Event& event);
+
 // Takes the stack traces of the nodes' threads at the end of a live run, if a check of recovery has
 // failed or an observer names a stuck node. This kills every running node, the stuck ones first,
 // since the cause may be in any of them. The dumps are stored as nodes/NAME/threads.txt, and their

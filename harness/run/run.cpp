@@ -181,6 +181,7 @@ class RunInProgress {
       const bool names_leader = interpreter_->has_leader_hint();
       responsiveness_.see(event, names_leader, injector_.records().empty());
       if (event.f == "read") reads_.see(event, names_leader, injector_.records().empty());
+      if (record_.recovery && record_.connected) note_overdue_failure(event);
     }
     if (parts_.resumed_load != nullptr) {
       using enum UpdateRecovery::Period;
@@ -197,6 +198,27 @@ class RunInProgress {
       served_after_healing_ = served_after_healing_ || shows_service(event);
     } else if (!record_.main_ended && injector_.records().empty()) {
       calm_.see(event, parts_.codec);
+    }
+  }
+
+  // The final reads may wait for longer than the recovery timeout, which still holds.
+  void note_overdue_failure(const Event& event) {
+    if (!may_show_outage(event) || event.time < recovery_deadline() + plan_.timeout ||
+        parts_.setup == nullptr || !plan_.workload_script.empty() || injector_.records().empty() ||
+        parts_.supervisor->has_corrupted_data()) {
+      return;
+    }
+    overdue_nodes_.insert(event.node);
+    std::set<NodeName>& late = record_.recovery->late;
+    const std::vector<NodeName> nodes = nodes_with_clients();
+    const auto is_overdue = [&](const NodeName& node) { return overdue_nodes_.contains(node); };
+    if (std::ranges::all_of(nodes, is_overdue) &&
+        responsiveness_.has_only_failed_since(*record_.connected)) {
+      late.insert(nodes.begin(), nodes.end());
+    } else if (std::ranges::count(nodes_refusing_requests(), event.node) > 0 ||
+               std::ranges::count(responsiveness_.silent_since(*record_.connected), event.node) >
+                   0) {
+      late.insert(event.node);
     }
   }
 
@@ -537,13 +559,34 @@ class RunInProgress {
     // Replicas can be compared only if each is read.
     const bool compares_replicas = plan_.convergence.count() > 0 || plan_.workload == "delete" ||
                                    plan_.workload_options.has("durable_writes");
-    const bool lacks_clients = !parts_.is_simulated && compares_replicas &&
-                               plan_.clients < plan_.nodes && plan_.workload_script.empty();
-    if (lacks_clients) interpreter_->ask_in_turn(nodes_with_clients());
-    attempt([&] { drive(time_limit(length, parts_.final, more, goes_on)); });
-    if (lacks_clients) interpreter_->ask_in_turn({});
+    const bool lacks_clients =
+        !parts_.is_simulated && plan_.clients < plan_.nodes && plan_.workload_script.empty();
+    // A set's client reads only once. Each node of a queue may hold other items.
+    const bool needs_rounds =
+        lacks_clients && plan_.has_own_nodes() &&
+        (plan_.workload == "queue" || (plan_.workload == "set" && compares_replicas));
+    const bool takes_turns = lacks_clients && compares_replicas && !needs_rounds;
+    const auto read = [&] {
+      attempt([&] { drive(time_limit(length, parts_.final, more, goes_on)); });
+    };
+    if (takes_turns) interpreter_->ask_in_turn(nodes_with_clients());
+    read();
+    if (takes_turns) interpreter_->ask_in_turn({});
+    if (needs_rounds) repeat_on_nodes_without_client(read);
     record_.recovered = history_->first_ok();
     record_.final_reads = last_word_.record();
+  }
+
+  void repeat_on_nodes_without_client(const std::function<void()>& phase) {
+    const std::vector<NodeName> nodes = interpreter_->nodes_without_client();
+    for (auto next = nodes.begin(); next != nodes.end() && !watch_.is_stopped();) {
+      const auto first = next;
+      std::ranges::advance(next, plan_.clients, nodes.end());
+      interpreter_->move_clients({first, next});
+      interpreter_->route(Routing::final_reads);
+      phase();
+      interpreter_->move_clients({});
+    }
   }
 
   // Continues the load until every node that should serve updates has done so, or the recovery
@@ -721,6 +764,7 @@ class RunInProgress {
     RecoveryRecord so_far = *record_.recovery;
     so_far.failed_starts = parts_.supervisor->failed_starts();
     so_far.pending_changes = pending_changes();
+    so_far.late.clear();  // they may yet turn out never to serve
     if (const std::optional<Time> since = record_.connected) {
       so_far.unresponsive = responsiveness_.silent_since(*since);
       so_far.refusing = nodes_refusing_requests();
@@ -896,6 +940,7 @@ class RunInProgress {
   std::string last_symptom_;
   Time next_symptom_{};
   bool served_after_healing_ = false;
+  std::set<NodeName> overdue_nodes_;  // those at which a request failed after the recovery timeout
   std::optional<ProgressProbe> progress_;  // during the progress check
   std::string waited_for_;                 // beyond the time of the main phase
   std::exception_ptr broken_promise_;

@@ -210,7 +210,10 @@ std::string general_advice(const std::string& error, const std::string& operatio
   }
   if (says("Unknown database") || (says("database \"") && says("does not exist")))
     return "Check `client.database`, or create that database in the setup.";
-  if (says(std::strerror(ECONNREFUSED))) return "Check the port that the clients use.";
+  if (says(std::strerror(ECONNREFUSED))) {
+    return http_status_in(error) != 0 ? "Check the addresses that this node is given."
+                                      : "Check the port that the clients use.";
+  }
   if (transport_failure_of(error) == TransportFailure::timed_out) {
     return "Check `client.protocol` and the port, or allow more time with --timeout.";
   }

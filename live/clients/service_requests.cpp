@@ -19,6 +19,7 @@
 #include "live/clients/http_template.hpp"
 #include "live/clients/raw_requests.hpp"
 #include "live/clients/redis_words.hpp"
+#include "live/clients/secrets.hpp"
 #include "live/clients/sql_parameters.hpp"
 #include "live/clients/sql_statements.hpp"
 #include "live/node_commands.hpp"
@@ -32,6 +33,7 @@ struct ServiceRoute {
   // Both are empty where the client takes and returns the workload's own bodies.
   std::function<Value(const Value& request)> encode = {};
   std::function<Value(const Value& answer)> decode = {};
+  std::vector<std::string> own_nodes = {};  // a client of one of these uses it instead of `node`
 };
 
 struct ServiceRoutes {
@@ -221,21 +223,49 @@ void translate_to_redis(const std::string& text, const ClientSettings& settings,
   };
 }
 
-// The login and the headers of the service under test are not sent to another one.
-ClientMaker http_template_client(const Service& service, const ClientSettings& main,
-                                 const std::string& type, const std::string& text) {
+std::string without_service(std::string text) {
+  return text.erase(0, text.find_first_not_of(' ', service_of_template(text).size() + 1));
+}
+
+// A client for all the templates that name this service. One that is under test gets all of
+// [client]. Another one does not get the login and the headers, which are not meant for it.
+ClientMaker http_template_client(const Service& service, const ClientSettings& main) {
   ClientSettings settings = settings_of_service(service, main.run);
   settings.workload = main.workload;
-  for (const std::string& key :
-       {type, type + "_headers", type + "_answer", std::string("answer")}) {
-    if (!main.options.has(key)) continue;
+  const auto copy = [&](const std::string& key) {
+    if (!main.options.has(key)) return;
     const Options::Entry& entry = main.options.entries().at(key);
-    settings.options.set(key, key == type ? Value(text) : entry.value, entry.line, entry.column);
+    settings.options.set(key, entry.value, entry.line, entry.column);
+  };
+  if (service.gets_clients) {
+    settings = main;
+    settings.options = merged_client_options(main.options, service.node.client);
+  }
+  for (const char* key : {"done", "content_type"}) {
+    if (!settings.options.has(key)) copy(key);
+  }
+  copy("answer");
+  for (const std::string& type : http_operations()) {
+    const std::string text = main.options.text(type, "");
+    if (service_of_template(text) != service.name) continue;
+    const Options::Entry& entry = main.options.entries().at(type);
+    settings.options.set(type, without_service(text), entry.line, entry.column);
+    copy(type + "_headers");
+    copy(type + "_answer");
   }
   return http_client(settings);
 }
 
-// The lists under [client] also apply to a database, unless its service has its own.
+// Beside templates that go to every replica, an update that names the service is meant for its
+// first replica, such as a primary.
+bool is_for_every_replica(const std::string& type, const Options& options) {
+  const auto names_no_service = [&](const std::string& other) {
+    return options.has(other) && service_of_template(options.text(other, "")).empty();
+  };
+  return type == "read" || std::ranges::none_of(http_operations(), names_no_service);
+}
+
+// The lists under [client] also apply to another service, unless it has its own.
 Service with_outcome_lists(Service service, const ClientSettings& main) {
   Options& own = service.node.client;
   if (own.has("refusals") || own.has("unknown")) return service;
@@ -248,17 +278,21 @@ Service with_outcome_lists(Service service, const ClientSettings& main) {
 }
 
 ServiceRoute route_of_template(const ClientSettings& settings, const TargetManifest& manifest,
-                               const std::string& type) {
+                               const std::string& type,
+                               std::map<std::string, ClientMaker>& http_clients) {
   const SourcePlace place = settings.options.place(type);
-  std::string text = settings.options.text(type, "");
-  const Service& service = named_service(manifest, service_of_template(text), place);
-  text.erase(0, text.find_first_not_of(' ', service.name.size() + 1));
-  const std::string protocol = protocol_of(service);
-  ServiceRoute route{
-      replica_names(service).front(),
-      raw_service_client(with_outcome_lists(service, settings), settings.run, place)};
+  const std::string whole_text = settings.options.text(type, "");
+  const Service service =
+      with_outcome_lists(named_service(manifest, service_of_template(whole_text), place), settings);
+  const std::string text = without_service(whole_text), protocol = protocol_of(service);
+  ServiceRoute route{replica_names(service).front(),
+                     raw_service_client(service, settings.run, place)};
   if (protocol == "http") {
-    route.clients = http_template_client(service, settings, type, text);
+    ClientMaker& clients = http_clients[service.name];
+    if (!clients) clients = http_template_client(service, settings);
+    route.clients = clients;
+    if (service.gets_clients && is_for_every_replica(type, settings.options))
+      route.own_nodes = replica_names(service);
     return route;
   }
   try {
@@ -319,8 +353,8 @@ class RoutingClient final : public NodeClient {
     const ServiceRoute& route = found->second;
     std::unique_ptr<NodeClient>& client = others_[name];
     if (client == nullptr) client = route.clients(place_);
-    routed_to_ = route.node;
-    client->call(process, route.node, route.encode ? route.encode(body) : body,
+    routed_to_ = std::ranges::count(route.own_nodes, node) > 0 ? node : route.node;
+    client->call(process, routed_to_, route.encode ? route.encode(body) : body,
                  [&route, done = std::move(done)](const RpcResult& result) {
                    const Value* const answer = std::get_if<Value>(&result);
                    const bool is_ok = answer != nullptr && answer->string_or("type", "") != "error";
@@ -372,9 +406,10 @@ ClientMaker with_service_requests(ClientMaker main, const ClientSettings& settin
   const auto all = std::make_shared<ServiceRoutes>();
   all->is_raw = settings.sends_raw_requests;
   if (all->is_raw) add_raw_routes(settings, manifest, all->routes);
+  std::map<std::string, ClientMaker> http_clients;  // by service; they share what they learn
   for (const std::string& type : http_operations()) {
     if (all->is_raw || service_of_template(settings.options.text(type, "")).empty()) continue;
-    all->routes.emplace(type, route_of_template(settings, manifest, type));
+    all->routes.emplace(type, route_of_template(settings, manifest, type, http_clients));
   }
   if (all->routes.empty()) return main;
   all->main = std::move(main);

@@ -5,7 +5,7 @@
 //   read = "db: SELECT id FROM charges"     read = "queue: LRANGE events 0 -1"
 //   read = "mailer: GET /sent"
 // A request of a Lua workload names a `service`, or has `sql` or `redis` if only one service speaks
-// that. All go to the service's first replica.
+// that. All go to the service's first replica, except HTTP templates for a service under test.
 #pragma once
 
 #include <memory>

@@ -21,6 +21,7 @@
 #include "harness/run/remaining_rows.hpp"
 #include "live/clients/drain_progress.hpp"
 #include "live/clients/filtered_tables.hpp"
+#include "live/clients/invariant_mistakes.hpp"
 #include "live/clients/raw_requests.hpp"
 #include "live/clients/row_age.hpp"
 #include "live/clients/service_requests.hpp"
@@ -75,81 +76,6 @@ bool is_lease_control(const RunPlan& plan) {
 Duration max_idle_time(const RunPlan& plan) {
   if (states_within(plan) && is_within_idle_time(plan)) return time_to_settle(plan);
   return has_faults(plan) ? max_interrupted_job_wait : default_idle_time;
-}
-
-// Returns the text in lower case, without its comments and with empty strings. The functions below
-// take that.
-std::string code_of(const std::string& sql, SqlDialect dialect) {
-  std::string code;
-  for (const std::string_view token : sql_tokens(sql, dialect))
-    code += token.starts_with('\'') ? "''" : strings::lower_case(token);
-  return code;
-}
-
-// Leaves out what stands in parentheses, such as subqueries.
-std::string outer_query(const std::string& sql) {
-  std::string text;
-  int depth = 0;
-  for (const char c : sql) {
-    if (c == ')') --depth;
-    if (depth <= 0) text += c;
-    if (c == '(') ++depth;
-  }
-  return text;
-}
-
-// Such as SELECT count(*) FROM orders, which returns a row whatever the table holds.
-bool is_aggregate(const std::string& sql) {
-  static const LogExpression aggregate(R"(^\s*select\s+(count|sum|min|max|avg)\s*\()");
-  static const LogExpression filter(R"(\b(group|having|over|except|intersect|offset)\b)");
-  static const LogExpression exists(R"(^\s*select\s+(not\s+)?exists\s*\(\)(\s+as\s+\w+)?[\s;]*$)");
-  const std::string text = outer_query(sql);
-  return (aggregate.matches_line(text) && !filter.matches_line(text)) || exists.matches_line(text);
-}
-
-// The single 0, null or boolean of a query that computes its verdict itself.
-bool is_verdict_row(const std::string& sql, const Value& row) {
-  static const LogExpression filtered_column(
-      R"(^\s*select\s+[a-z_][\w.]*\s+from\s[\s\S]*\bwhere\b)");
-  if (row.as_list().size() != 1 || filtered_column.matches_line(outer_query(sql))) return false;
-  const Value& field = row.as_list().front();
-  return field.is_nil() || field == Value(0) || field == Value(false) || field == Value(true);
-}
-
-std::string_view last_column(std::string_view columns) {
-  std::size_t begin = 0;
-  int depth = 0;
-  for (std::size_t at = 0; at < columns.size(); ++at) {
-    depth += static_cast<int>(columns[at] == '(') - static_cast<int>(columns[at] == ')');
-    if (columns[at] == ',' && depth == 0) begin = at + 1;
-  }
-  return columns.substr(begin);
-}
-
-// Such as SELECT count(*) = 1 FROM charges GROUP BY order_id, which returns the correct rows too.
-bool grades_every_row(const std::string& text, const Value& row) {
-  static const LogExpression filter(R"(\b(where|having|join|except|intersect)\b)");
-  const std::string columns = text.substr(0, find_keyword(text, "from"));
-  if (row.as_list().empty()) return false;
-  // MySQL has no Booleans, and a number may also come from a condition within a function or a CASE.
-  static const LogExpression comparison(R"(^[^()]*(\([^()]*\)[^()]*)*[=<>])");
-  const Value& grade = row.as_list().back();
-  const std::string column(last_column(columns));
-  const bool is_bit = (grade == Value(0) || grade == Value(1)) && comparison.matches_line(column) &&
-                      !strings::contains_any(column, {"case", "->"});
-  return (grade.kind() == Value::Kind::boolean || is_bit) &&
-         strings::contains_any(column, {"=", "<", " > ", ")>"}) &&
-         (!filter.matches_line(text) ||
-          (strings::contains(columns, "count(") && !strings::contains(text, "having")));
-}
-
-// Such as WITH gone AS (DELETE FROM orders RETURNING id) SELECT ..., or the DELETE alone. Both pass
-// for queries.
-bool changes_rows(const std::string& sql) {
-  static const LogExpression change(R"(\bas\s*\(\s*(insert|update|delete|merge)\s)");
-  static const LogExpression returning(
-      R"((^|[;)])\s*(insert|update|delete|merge|replace)\s.*\breturning\b)");
-  return change.matches_line(sql) || returning.matches_line(sql);
 }
 
 // Its rows cannot be told apart.
@@ -323,6 +249,7 @@ class SqlInvariantWatch final : public RunObserver {
     Time due{};
     bool is_in_flight = false, has_worked = false, has_held_at_end = false;
     bool has_returned_rows = false;
+    bool has_kept_one_row = false;  // every result has had one row, even that before the load
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
     std::string late_rejection = {};
@@ -372,7 +299,8 @@ class SqlInvariantWatch final : public RunObserver {
     return is_final ? Moment::at_end : Moment::during_run;
   }
 
-  // Before the end, an eventual invariant runs only until it has returned a row.
+  // Before the end, an eventual invariant runs only until it has returned a row, and has shown that
+  // it does not always do so.
   void send_due_queries() {
     for (Query& query : queries_) {
       if (!query.is_in_flight && !query.unseen_tables.empty()) look_for_rows(query);
@@ -382,8 +310,8 @@ class SqlInvariantWatch final : public RunObserver {
         watch_column_sums(query);
       if (!query.is_in_flight && !query.count_query.empty() && seems_stuck(query, query.count_due))
         watch_unmerged_count(query);
-      const bool is_early =
-          query.is_eventual && query.has_returned_rows && !final_since_ && !is_lease_control_;
+      const bool is_early = query.is_eventual && query.has_returned_rows &&
+                            !query.has_kept_one_row && !final_since_ && !is_lease_control_;
       if (query.is_in_flight || query.is_decided() || is_early || driver_->now() < query.due) {
         continue;
       }
@@ -513,9 +441,10 @@ class SqlInvariantWatch final : public RunObserver {
     const bool is_final = moment == Moment::at_end, is_initial = moment == Moment::before_load;
     const Value* const rows = rows_of(result);
     if (rows == nullptr) return take_error(query, result);
-    const bool is_one_row = !query.has_worked && rows->as_list().size() == 1;
-    if (is_one_row && (is_aggregate(query.code) ||
-                       (is_initial && is_verdict_row(query.code, rows->as_list().front())))) {
+    const bool is_one_row = rows->as_list().size() == 1;
+    if (!query.has_worked && !rows->as_list().empty() &&
+        (always_returns_row(query.code) ||
+         (is_initial && is_one_row && is_verdict_row(query.code, rows->as_list().front())))) {
       throw query.invariant.place.error(
           fmt::format("invariant `{}` always returns a row", query.invariant.name),
           "an invariant must return no rows; select the offending rows, or add a HAVING clause");
@@ -526,6 +455,7 @@ class SqlInvariantWatch final : public RunObserver {
           "select only the offending rows, with WHERE or HAVING");
     }
     query.has_worked = true;
+    query.has_kept_one_row = is_one_row && (is_initial || query.has_kept_one_row);
     query.has_returned_rows = query.has_returned_rows || !rows->as_list().empty();
     query.error.clear();
     if (query.is_eventual && is_lease_control_) note_spans(query, rows->as_list());
@@ -556,7 +486,8 @@ class SqlInvariantWatch final : public RunObserver {
       query.last_progress = driver_->now();
     }
     const bool is_old =
-        is_initial || (query.is_eventual && std::ranges::includes(query.initial_rows, found));
+        is_initial || (query.is_eventual && (query.has_kept_one_row ||
+                                             std::ranges::includes(query.initial_rows, found)));
     query.violation = BrokenInvariant{
         query.invariant.name,
         fmt::format(

@@ -20,6 +20,17 @@ namespace {
 
 constexpr int min_reads = 10;  // fewer may fit a pattern by chance
 
+std::string advice_on_separate(std::string_view servers, const RunRecord& record) {
+  const auto is_service = [](const NodeRecord& node) { return !node.service.empty(); };
+  if (!record.unasked_services.empty() || std::ranges::any_of(record.nodes, is_service)) {
+    return "Either each replica keeps its own state, or they are not given the same database.";
+  }
+  return fmt::format(
+      "If they are separate {}, set `nodes = 1` or give them one database; otherwise check how "
+      "they find each other.",
+      servers);
+}
+
 bool has_read_value(const Operation& operation) {
   return operation.f == "read" && operation.outcome == Outcome::ok && !operation.output.is_nil();
 }
@@ -386,9 +397,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   }
   if ((is_about_reads && are_nodes_separate(report.operations)) ||
       (verdict.checker == "counter" && are_counters_separate(report.operations))) {
-    return "No node ever returned what was written through another one. If they are separate "
-           "stores, set `nodes = 1` or give them one database; otherwise check how they find each "
-           "other.";
+    return "No node ever returned what was written through another one. " +
+           advice_on_separate("stores", *report.record);
   }
   if (const std::vector<std::string> nodes = nodes_that_only_fail(report);
       (is_about_reads || verdict.checker == "transfers") && !nodes.empty()) {
@@ -422,8 +432,7 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "or `client.read` has a wrong field, path or query.";
   }
   if (verdict.checker == "transfers" && are_banks_separate(report.operations)) {
-    return "Each node ends with different balances. If they are separate banks, set `nodes = 1` or "
-           "give them one database; otherwise check how they find each other.";
+    return "Each node ends with different balances. " + advice_on_separate("banks", *report.record);
   }
   if (verdict.checker == "linearizable" && accepts_every_cas(report.operations)) {
     return "No compare-and-set was ever declined. Either the system ignores the condition, "
@@ -443,8 +452,13 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   }
   if (verdict.checker == checks::invariants && is_query_broken_without_faults(*report.record)) {
     if (has_leftover_rows(*report.record)) {
-      return "No fault was needed. Either these rows are stuck, or the query selects finished ones "
-             "too. If the work takes longer, allow that with `workload.within_ms`.";
+      const RunPlan& plan = report.record->plan;
+      const bool has_key = is_within_idle_time(plan) || plan.workload == "exactly_once" ||
+                           plan.workload == "delivery";
+      return fmt::format(
+          "No fault was needed. Either these rows are stuck, or the query selects finished ones "
+          "too. If the work takes longer, allow that with {}.",
+          has_key ? "`workload.within_ms`" : "--settle");
     }
     return "No fault was needed. Either these rows are wrong, or the query selects correct ones "
            "too. If they only wait for background work, set `eventually = true`.";
@@ -459,8 +473,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "`client.acquire_answer` names another field.";
   }
   if (report.record->plan.workload == "lock" && do_nodes_repeat_tokens(report.operations)) {
-    return "Different nodes keep granting the same tokens. If they are separate lock servers, set "
-           "`nodes = 1` or give them one database; otherwise check how they find each other.";
+    return "Different nodes keep granting the same tokens. " +
+           advice_on_separate("lock servers", *report.record);
   }
   if (report.record->plan.workload == "lock" && verdict.checker == "linearizable" &&
       ignores_owners(report)) {
@@ -469,8 +483,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   }
   if (verdict.checker != "unique-ids") return "";
   if (are_id_sequences_separate(report.operations)) {
-    return "Different nodes keep generating the same IDs. If they are separate servers, set "
-           "`nodes = 1` or give them one database.";
+    return "Different nodes keep generating the same IDs. " +
+           advice_on_separate("servers", *report.record);
   }
   std::set<Value> ids;
   for (const Operation& operation : report.operations) {

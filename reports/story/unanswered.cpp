@@ -194,7 +194,10 @@ std::string describe_total_failure(std::span<const Operation> operations) {
     const bool was_never_sent = std::ranges::all_of(operations, [](const Operation& operation) {
       return code_of(operation) == word_of(TransportFailure::not_sent);
     });
+    const bool was_always_late =
+        unanswered.size() == 1 && transport_failure_of(error) == TransportFailure::timed_out;
     return "No request was answered: " + counts_of(unanswered) +
+           (was_always_late ? "; if the system is slow, raise --timeout" : "") +
            (was_never_sent ? "; the last error was " + shown(error) : "") +
            (was_always_closed ? "; check `client.protocol` and the port with faultrig try" : "");
   }

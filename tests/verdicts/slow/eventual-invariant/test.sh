@@ -8,6 +8,10 @@ expect_output 'lease_expires. still returned 1 row'
 sed -i 's/EXISTS (SELECT FROM kv) AND //' target.toml
 expect_exit 2 "${run[@]}" --settle 2s
 expect_output 'before the first request'
+# So may a query always return one row, in a way that its text does not show.
+sed -i "s/^sql = .*/sql = 'SELECT * FROM (SELECT count(*), max(v) FROM kv) totals'/" target.toml
+expect_exit 2 "${run[@]}" --settle 2s
+expect_output 'before the first request'
 
 # A backlog that drains for longer than the idle time shows behind a LIMIT, but not behind EXISTS.
 backlog='generate_series(1, (95 - extract(epoch FROM now() - pg_postmaster_start_time()))::int)'

@@ -1,0 +1,68 @@
+#include "live/clients/invariant_mistakes.hpp"
+
+#include <gtest/gtest.h>
+
+namespace faultrig::live {
+namespace {
+
+std::string code(const char* sql) { return code_of(sql, SqlDialect::postgres); }
+
+TEST(InvariantMistakes, include_every_query_that_returns_a_row_whatever_the_data) {
+  for (const char* sql : {
+           "SELECT count(*) FROM orders WHERE total < 0",
+           "SELECT 'orders', COUNT(*) FROM orders",
+           "SELECT coalesce(sum(total), 0) - 100 FROM accounts",
+           "SELECT extract(epoch FROM now() - min(created)) FROM outbox",
+           "SELECT count(*) FROM a UNION ALL SELECT count(*) FROM b",
+           "WITH d AS (SELECT n FROM a GROUP BY n HAVING count(*) > 1) SELECT count(*) FROM d",
+           "SELECT NOT EXISTS (SELECT 1 FROM orders WHERE total < 0) AS ok;",
+           "SELECT EXISTS(SELECT 1 FROM orders)",
+           "SELECT (SELECT count(*) FROM orders) AS orders, (SELECT count(*) FROM sent) AS sent",
+           "SELECT (SELECT count(*) FROM orders) - (\n  SELECT count(*) FROM sent)",
+       }) {
+    EXPECT_TRUE(always_returns_row(code(sql))) << sql;
+  }
+}
+
+TEST(InvariantMistakes, do_not_include_a_query_that_can_return_no_rows) {
+  for (const char* sql : {
+           "SELECT count(*) FROM orders HAVING count(*) > 0",
+           "SELECT n, count(*) FROM orders GROUP BY n",
+           "SELECT abs(sum(total) OVER ()) FROM orders WHERE total < 0",
+           "SELECT o.n, (SELECT count(*) FROM sent WHERE n = o.n) FROM orders o WHERE o.n < 0",
+           "WITH c AS (SELECT count(*) AS n FROM orders) SELECT n FROM c WHERE n > 5",
+           "SELECT * FROM (SELECT count(*) AS n FROM orders) c WHERE n > 5",
+           "SELECT 1 WHERE (SELECT count(*) FROM orders) <> (SELECT count(*) FROM sent)",
+           "SELECT generate_series(1, max(n)) FROM orders EXCEPT SELECT n FROM orders",
+           "SELECT find_duplicates((SELECT max(n) FROM orders))",
+           "SELECT account, 'count(*)' FROM accounts",
+           "(SELECT count(*) FROM a) EXCEPT (SELECT count(*) FROM b)",
+           "CALL check_orders()",
+           "TABLE outbox",
+       }) {
+    EXPECT_FALSE(always_returns_row(code(sql))) << sql;
+  }
+}
+
+TEST(InvariantMistakes, include_a_condition_only_if_it_is_selected_for_all_rows) {
+  const Value row = Value::list({7, true});
+  for (const char* sql : {
+           "SELECT n, total >= 0 FROM orders",
+           "SELECT n, count(*) = 1 FROM charges WHERE n > 0 GROUP BY n",
+           "WITH c AS (SELECT n FROM charges) SELECT n, count(*) = 1 FROM c GROUP BY n",
+       }) {
+    EXPECT_TRUE(grades_every_row(code(sql), row)) << sql;
+  }
+  for (const char* sql : {
+           "SELECT n, paid FROM orders",
+           "SELECT n, count(*) = 1 FROM charges GROUP BY n HAVING count(*) > 1",
+           "SELECT n, (SELECT count(*) = 0 FROM sent) FROM orders WHERE NOT paid",
+           "WITH m AS (SELECT n, count(*) FILTER (WHERE channel = 'mail') AS copies FROM sent "
+           "GROUP BY n) SELECT o.* FROM orders o LEFT JOIN m USING (n) WHERE copies IS NULL",
+       }) {
+    EXPECT_FALSE(grades_every_row(code(sql), row)) << sql;
+  }
+}
+
+}  // namespace
+}  // namespace faultrig::live

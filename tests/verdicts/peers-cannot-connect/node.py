@@ -1,0 +1,17 @@
+"""A set whose nodes never reach their peer. They log it if its name is unknown."""
+import sys
+
+from json_http import serve
+
+peer, items = sys.argv[1], []
+
+
+def route(method, _, item):
+    if method == "POST":
+        items.append(item)
+        if peer == "node2":
+            print(f"cannot reach {peer}: Name or service not known", flush=True)
+    return 200, list(items)
+
+
+serve(route)
