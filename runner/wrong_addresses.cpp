@@ -134,13 +134,18 @@ bool has_loopback_address(const TargetManifest& manifest) {
   });
 }
 
-// Nodes that never replicated anything may have tried to, but with unusable addresses.
-std::string explain_by_failure_to_connect(const JudgedRun& run, const TargetManifest& manifest) {
-  if (has_local_anomaly(run) ||
-      !shows_separate_nodes(run.history.operations(), run.record.plan.workload)) {
-    return "";
-  }
-  const bool have_talked = !run.record.links->calls.empty();
+// A node that never got another's updates may have tried to, but with an unusable address.
+std::string explain_by_failure_to_connect(const JudgedRun& run, const TargetManifest& manifest,
+                                          const MissedUpdates& missed) {
+  const std::vector<NodeRecord>& nodes = run.record.nodes;
+  const auto is_apart = [&](const NodeRecord& node) {
+    return std::ranges::any_of(nodes, [&](const NodeRecord& other) {
+      return other.name != node.name && missed.between(node.name, other.name) == true;
+    });
+  };
+  const bool are_separate =
+      shows_separate_nodes(run.history.operations(), run.record.plan.workload);
+  if (has_local_anomaly(run) || (!are_separate && std::ranges::none_of(nodes, is_apart))) return "";
   const auto shows_failure = [&](const std::string& line) {
     const std::string text = strings::lower_case(line);
     const bool cannot_send =
@@ -149,20 +154,22 @@ std::string explain_by_failure_to_connect(const JudgedRun& run, const TargetMani
                    "eai_again", "unknownhost", "nxdomain", "network is unreachable"}) ||
         (strings::contains(text, "send") &&
          strings::contains_any(text, {"invalid argument", "einval"}));
-    return (cannot_send && !have_talked) ||
+    // Nodes that do talk may fail to reach something else, such as a server for updates.
+    return (cannot_send && run.record.links->calls.empty()) ||
            strings::contains_any(text, {"failed to join", "unable to join", "could not join"});
   };
-  for (const NodeRecord& node : run.record.nodes) {
+  constexpr const char* symptom = "some node never showed an update that was made through another";
+  for (const NodeRecord& node : nodes) {
     const auto line = std::ranges::find_if(node.log_tail, shows_failure);
-    if (line == node.log_tail.end()) continue;
-    return fmt::format(
-        "no node ever showed an update that was made through another, so check the addresses that "
-        "they use; {} logged: {}",
-        node.name, printable(*line, 200));
+    if (line == node.log_tail.end() || (!are_separate && !is_apart(node))) continue;
+    return fmt::format("{}, so check the addresses that they use; {} logged: {}", symptom,
+                       node.name, printable(*line, 200));
   }
-  if (have_talked || !has_loopback_address(manifest)) return "";
-  return "the nodes never sent each other any data, and the manifest gives them their own port on "
-         "localhost; each node has its own network, so name a peer as in {address:n1}";
+  if (!has_loopback_address(manifest)) return "";
+  return fmt::format(
+      "{}, and the manifest gives the nodes their own port on localhost; each has its own network, "
+      "so name a peer as in {{address:n1}}",
+      symptom);
 }
 
 struct IsolatedWorker {
@@ -207,7 +214,7 @@ std::string explain_anomalies(const JudgedRun& run, const TargetManifest& manife
   if (worker.logs_other_address && may_only_lack_work(run)) return worker.text;
   if (!manifest.services.empty()) return "";
   const std::string why = explain_by_unlisted_peer(run, missed);
-  return why.empty() ? explain_by_failure_to_connect(run, manifest) : why;
+  return why.empty() ? explain_by_failure_to_connect(run, manifest, missed) : why;
 }
 
 }  // namespace
