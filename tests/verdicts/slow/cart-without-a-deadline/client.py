@@ -19,6 +19,7 @@ with open(path, "a", buffering=1) as log:
             log.write(json.dumps([time.time() + delay, request["key"], item]) + "\n")
             response["offset"] = entries(request["key"], float("inf")).index(item)
         elif request["type"] == "read":
+            time.sleep(0.05)
             response["value"] = entries(request["key"], time.time())
         elif request["type"] == "poll":
             response["msgs"] = {key: list(enumerate(entries(key, time.time())))[first:]

@@ -1,28 +1,17 @@
-"""A counter, a set, a queue and carts whose updates take effect 3 s after they are acknowledged."""
+"""A counter, a set and a queue whose updates take effect 3 s after they are acknowledged."""
 import threading
-import time
 
 from json_http import serve
 
-state, lock = {}, threading.Lock()
-
-
-def apply(path, body, method):
-    with lock:
-        if method == "POST":
-            state.setdefault(path, []).append(body)
-        elif body in state.get(path, []):
-            state[path].remove(body)
+state, lock = {"/counter": [], "/set": [], "/queue": []}, threading.Lock()
 
 
 def route(method, path, body):
+    values = state[path]
     if method != "GET":
-        threading.Timer(3, apply, [path, body, method]).start()
+        threading.Timer(3, values.append, [body]).start()
         return 200, True
-    if path.startswith("/cart"):
-        time.sleep(0.05)
     with lock:
-        values = state.setdefault(path, [])
         if path == "/queue":
             return 200, values.pop(0) if values else None
         return 200, sum(values) if path == "/counter" else list(values)

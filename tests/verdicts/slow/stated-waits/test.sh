@@ -11,8 +11,6 @@ run 0 "${set[@]}" --set workload.quiet_ms=0 --set workload.within_ms=5000
 run 1 --set workload.quiet_ms=500
 run 0 --set workload.final_reads=false
 expect_output 'lost updates were not checked'
-run 0 -w cart --settle 500ms --set workload.carts=100 --set 'client.read=GET /cart/{key}' \
-  --set 'client.add=POST /cart/{key} {element}' --set 'client.delete=PUT /cart/{key} {element}'
 sed -i 's/^nodes = 1/&\nconvergence.within = "5s"/' target.toml
 run 0 --set workload.within_ms=10000
 expect_output 'within_ms. was not used'
