@@ -12,6 +12,7 @@
 #include "checkers/invariants/findings.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/challenges.hpp"
+#include "experiment/early_final_reads.hpp"
 #include "experiment/evidence.hpp"
 #include "experiment/final_agreement.hpp"
 #include "experiment/late_updates.hpp"
@@ -244,6 +245,7 @@ void suspect_undrained_queue(JudgedRun& run) {
 
 JudgedRun judge_run(RunRecord record, History history, const Workload& workload) {
   JudgedRun run{std::move(record), std::move(history), {}, {}, {}};
+  run.history.clear_inputs(early_final_reads(run.history, run.record));
   run.corrected_faults =
       review_leader_faults(run.record, run.history.operations(), *workload.codec);
   run.judgement = judge(run.history, workload.checkers, budget_of(run.record.plan), &run.record);

@@ -10,6 +10,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/jsonl.hpp"
+#include "experiment/early_final_reads.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
@@ -202,7 +203,11 @@ Judgement judge_stored(const RunRecord& record, const History& history,
                        std::span<const std::unique_ptr<Checker>> checkers,
                        const CheckBudget& budget) {
   if (ScriptedJudge* const scripted = scripted_judge_of(checkers)) scripted->learn(record);
-  const std::optional<History> allowed = with_declined_rows_allowed(history, record);
+  std::optional<History> allowed = with_declined_rows_allowed(history, record);
+  if (const std::set<std::int64_t> early = early_final_reads(history, record); !early.empty()) {
+    if (!allowed) allowed = history;
+    allowed->clear_inputs(early);
+  }
   Judgement judgement = judge(allowed ? *allowed : history, checkers, budget, nullptr);
   downgrade_losses_before_final_reads(record, history, judgement);
   add_stored_verdicts(record.folder, judgement.verdicts);

@@ -262,7 +262,9 @@ void warn_of_idle_nodes(JudgedRun& run) {
 void warn_of_unused_nodes(JudgedRun& run) {
   RunRecord& record = run.record;
   std::set<std::string> used;
-  for (const Operation& one : run.history.operations()) used.insert(one.node);
+  for (const Operation& one : run.history.operations()) {
+    if (one.outcome == Outcome::ok || one.invoke_time < record.main_ended) used.insert(one.node);
+  }
   std::vector<std::string> unused;
   int candidates = 0;
   for (const NodeRecord& node : record.nodes) {

@@ -41,6 +41,13 @@ void History::treat_failures_as_unknown(const std::string& f, const std::set<Val
   }
 }
 
+void History::clear_inputs(const std::set<std::int64_t>& invocations) {
+  if (invocations.empty()) return;
+  for (Operation& operation : operations_) {
+    if (invocations.contains(operation.invoked_at)) operation.input = Value();
+  }
+}
+
 HistoryBuilder::HistoryBuilder(std::string source, std::shared_ptr<const Origin> origin)
     : source_(std::move(source)), origin_(std::move(origin)) {}
 

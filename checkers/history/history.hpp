@@ -53,6 +53,8 @@ class History {
   void rename_operations(const std::map<std::string, std::string>& names);
   // Gives the failed operations `f` with one of these inputs an unknown outcome.
   void treat_failures_as_unknown(const std::string& f, const std::set<Value>& inputs);
+  // Removes the input of the operations with these `invoked_at`, such as the mark of a final read.
+  void clear_inputs(const std::set<std::int64_t>& invocations);
 
  private:
   friend class HistoryBuilder;

@@ -194,6 +194,12 @@ void read_invariants(const TomlTable& table, TargetManifest& manifest) {
     if (invariant.sql.empty()) {
       throw invariant.place.error(fmt::format("invariant `{}` has no query", invariant.name));
     }
+    for (const auto& [option, entry] : manifest.options.entries()) {
+      if (invariant.sql.find("{" + option + "}") == std::string::npos) continue;
+      throw invariant.place.error(
+          fmt::format("invariant `{}` has the placeholder {{{}}}", invariant.name, option),
+          "an invariant is sent as it is written, so write the value");
+    }
     manifest.invariants.push_back(std::move(invariant));
   };
   for (const auto& [name, entry] : table.options.entries()) {

@@ -1,6 +1,8 @@
 #include "harness/run/responsiveness.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <utility>
 
 #include "checkers/strings.hpp"
 #include "harness/run/service.hpp"
@@ -19,6 +21,17 @@ bool is_about_client(std::string_view error) {
 
 }  // namespace
 
+bool Outage::ends_with(bool is_success, Time time) {
+  constexpr Duration min_length = std::chrono::milliseconds(300);
+  if (is_success) {
+    const std::optional<Time> first = std::exchange(first_failure_, std::nullopt);
+    return first && last_failure_ - *first >= min_length;
+  }
+  first_failure_ = first_failure_.value_or(time);
+  last_failure_ = std::max(last_failure_, time);
+  return false;
+}
+
 void Responsiveness::see(const Event& event, bool names_leader, bool is_before_faults) {
   if (event.type == EventType::invoke || event.node.empty()) return;
   const std::string_view error = event.error ? *event.error : std::string_view();
@@ -26,7 +39,11 @@ void Responsiveness::see(const Event& event, bool names_leader, bool is_before_f
   if (error_prefix(error) == cut_off_word) return;
   LastOutcomes& last = nodes_[event.node];
   if (!failure) last.response = event.time;
+  if (is_before_faults && last.only_hints_since && event.type == EventType::ok && event.f != "read")
+    ++last.updates_after_hints;
   if (names_leader) last.leader_hint = event.time;
+  last.only_hints_since =
+      names_leader ? std::optional(last.only_hints_since.value_or(event.time)) : std::nullopt;
   const bool is_forbidden = http_status_in(error) / 100 == 4 && !is_about_client(error);
   const bool is_served = shows_service(event) && !is_unavailable_error(error) &&
                          (!is_forbidden || event.f == "acquire" || event.f == "release");
@@ -57,7 +74,13 @@ std::vector<NodeName> Responsiveness::refusing_since(Time since,
 }
 
 bool Responsiveness::has_named_leader_since(Time since, const NodeName& node) const {
-  return nodes_.contains(node) && nodes_.at(node).leader_hint >= since;
+  constexpr int min_updates_of_shard = 3;
+  const auto found = nodes_.find(node);
+  if (found == nodes_.end()) return false;
+  const LastOutcomes& last = found->second;
+  if (last.updates_after_hints < min_updates_of_shard) return last.leader_hint >= since;
+  return last.only_hints_since &&
+         last.leader_hint >= std::max(since, *last.only_hints_since) + std::chrono::seconds(1);
 }
 
 std::vector<NodeName> Responsiveness::silent_since(Time since) const {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "checkers/history/event.hpp"
@@ -9,6 +10,18 @@
 #include "harness/run/run_observer.hpp"
 
 namespace faultrig {
+
+// Follows the outcomes of one node's requests, to tell a recovery from the few failures of stale
+// connections.
+class Outage {
+ public:
+  // Returns whether this is a success that follows failures over some time.
+  bool ends_with(bool is_success, Time time);
+
+ private:
+  std::optional<Time> first_failure_;
+  Time last_failure_{};
+};
 
 // Tracks when each node last served a request, refused one or let one time out. A deadlocked
 // follower keeps its port open while the others serve the clients, so only its timeouts give it
@@ -29,7 +42,8 @@ class Responsiveness {
   std::vector<NodeName> refusing_since(Time since, const std::vector<NodeName>& all) const;
   // Whether requests have failed from `since` on, and none has succeeded.
   bool has_only_failed_since(Time since) const { return failure_ >= since && success_ < since; }
-  // Returns whether a response of `node` has named another node as the leader from `since` on.
+  // Returns whether a response of `node` has named another node as the leader from `since` on. A
+  // shard also does that for the keys of others, so it must have done nothing else for a second.
   bool has_named_leader_since(Time since, const NodeName& node) const;
 
  private:
@@ -37,6 +51,8 @@ class Responsiveness {
     Time response = Time::min(), timeout = Time::min();
     Time service = Time::min(), refusal = Time::min(), leader_hint = Time::min();
     bool served_before_faults = false;
+    std::optional<Time> only_hints_since = {};
+    int updates_after_hints = 0;  // before the faults; several show that it is a shard
   };
   Time success_ = Time::min(), failure_ = Time::min();  // the last, on any node
   std::map<NodeName, LastOutcomes> nodes_;

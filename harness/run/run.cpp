@@ -195,7 +195,11 @@ class RunInProgress {
     }
     if (record_.healed) {
       if (parts_.folder != nullptr) last_word_.see(event);
-      served_after_healing_ = served_after_healing_ || shows_service(event);
+      const bool is_redirect = http_status_in(event.error.value_or("")) / 100 == 3;
+      served_after_healing_ = served_after_healing_ || (shows_service(event) && !is_redirect);
+      if (event.type != EventType::invoke &&
+          outages_[event.node].ends_with(event.type == EventType::ok, event.time))
+        last_recovery_ = event.time;
     } else if (!record_.main_ended && injector_.records().empty()) {
       calm_.see(event, parts_.codec);
     }
@@ -524,12 +528,20 @@ class RunInProgress {
     if (!parts_.resumes_after_final_reads) await_updates();
     final_reads();
     if (!record_.recovered && should_serve()) await_service();
+    if (has_read_too_early()) final_reads();
     if (record_.recovered && !parts_.resumes_after_final_reads) await_steady_reads();
     if (record_.recovered || watch_.is_stopped()) return;
     if (record_.recovery && record_.recovery->unserved_since) return;  // that verdict says it
     record_.warnings.push_back(fmt::format("no final {} succeeded in the {} ms after healing",
                                            plan_.workload == "lock" ? "acquire" : "read",
                                            plan_.settle.count()));
+  }
+
+  // The time to converge begins only when the last node has recovered.
+  bool has_read_too_early() {
+    return !parts_.is_simulated && plan_.has_own_nodes() && plan_.workload_script.empty() &&
+           !injector_.records().empty() && !watch_.is_stopped() && last_recovery_ &&
+           now() < *last_recovery_ + plan_.convergence;
   }
 
   // Reads that are compared wait as long as the nodes may take to agree, and at least `quiet_ms`. A
@@ -940,6 +952,8 @@ class RunInProgress {
   std::string last_symptom_;
   Time next_symptom_{};
   bool served_after_healing_ = false;
+  std::map<NodeName, Outage> outages_;  // after healing
+  std::optional<Time> last_recovery_;   // the end of the last of those
   std::set<NodeName> overdue_nodes_;  // those at which a request failed after the recovery timeout
   std::optional<ProgressProbe> progress_;  // during the progress check
   std::string waited_for_;                 // beyond the time of the main phase

@@ -11,6 +11,7 @@
 #include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "harness/plan/secret.hpp"
 #include "harness/store.hpp"
 #include "live/clients/client_keys.hpp"
@@ -64,10 +65,21 @@ const ClientProtocol& protocol_named(const std::string& name, const Options& opt
                       did_you_mean(name, protocol_names()));
 }
 
+// The `client` table of the only service under test has defaults for [client].
+Options manifest_client(const TargetManifest& manifest) {
+  const auto asked = std::ranges::find(manifest.services, true, &Service::gets_clients);
+  if (std::ranges::count(manifest.services, true, &Service::gets_clients) != 1 ||
+      !asked->recipe.empty() || protocol_of(*asked) != "http" ||
+      manifest.client.text("protocol", "") != "http") {
+    return manifest.client;
+  }
+  return combined_client_options(asked->node.client, manifest.client);
+}
+
 // What the plan says of the clients takes the place of what the manifest says.
 Options merged(const TargetManifest& manifest, const RunPlan& plan) {
   if (!plan.client_options.has("command") || manifest.client.has("command")) {
-    return merged_client_options(manifest.client, plan.client_options);
+    return merged_client_options(manifest_client(manifest), plan.client_options);
   }
   // A client program replaces the built-in client, and so its options.
   Options addresses;
@@ -248,6 +260,8 @@ ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
   const std::string name =
       options.has("command") ? "" : declared::client().at("protocol").text(options);
   expect_own_keys(settings, name);
+  for (const Service& service : manifest.services)
+    service.node.client.expect_only(declared::client().names());
   if (options.has("command")) return read_program(manifest, plan, settings);
   if (name != "http") refuse_templates(options);
   if (name == "json") {

@@ -41,6 +41,7 @@ struct ClientSettings {
   // Requests are written in the protocol itself, by a Lua workload or an invariant
   // (raw_requests.hpp).
   bool sends_raw_requests = false;
+  std::string table = "client";  // where the manifest has the login and the headers
 };
 
 // The address of a node, with the port for clients.

@@ -11,6 +11,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/quoted_integer.hpp"
 #include "checkers/strings.hpp"
+#include "harness/plan/log_expression.hpp"
 #include "live/clients/bank_rows.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
@@ -80,6 +81,13 @@ HttpTemplates templates_of(const ClientSettings& settings) {
                         "for example read = \"GET /kv/{key}\", write = \"PUT /kv/{key} {value}\"");
   }
   return templates;
+}
+
+bool uses_etag(const Options& options) {
+  return std::ranges::any_of(options.entries(), [](const auto& entry) {
+    return entry.first.starts_with("cas") &&
+           strings::contains(entry.second.value.to_string(), "{etag}");
+  });
 }
 
 // Whether the text cannot be the beginning of a longer value, as a number or plain text can.
@@ -434,7 +442,8 @@ class HttpConversation final : public ProtocolSession {
       if (answer.status == unauthorized) {
         settings_.run->note_failed_login(
             wire_.node(), text,
-            "`client.token`, `client.user` and `client.password`, or `client.headers`");
+            fmt::format("`{0}.token`, `{0}.user` and `{0}.password`, or `{0}.headers`",
+                        settings_.table));
       }
       return error_response_body(code, text);
     }
@@ -544,12 +553,21 @@ void expect_http_templates(const ClientSettings& settings) {
     }
     const std::string text = options.text(operation, "");
     std::optional<HttpTemplate> request;
-    if (service_of_template(text).empty()) request.emplace(settings, operation);
+    const std::string service = service_of_template(text);
+    if (service.empty()) request.emplace(settings, operation);
+    static const LogExpression method_and_path(R"(^[^ ]+: +[A-Z]+ +/)");
+    const bool is_http = request || method_and_path.matches_line(text);
+    const std::string reader = service_of_template(options.text("read", ""));
+    if (operation == "cas" && reader != service && !reader.empty() && uses_etag(options)) {
+      throw options.error(
+          "cas", "a `cas` with {etag} gets it from `client.read`, which names another service",
+          "name the same service in both templates");
+    }
     for (const std::string_view name : template_fields) {
       const std::string braced = fmt::format("{{{}}}", name);
       const bool is_used =
           request ? request->uses(std::string(name)) : text.find(braced) != text.npos;
-      if (!is_used || (name == "run" && request) || need.fields.find(braced) != text.npos) continue;
+      if (!is_used || (name == "run" && is_http) || need.fields.find(braced) != text.npos) continue;
       throw options.error(operation,
                           fmt::format("a `{}` request of workload `{}` has no {{{}}}", operation,
                                       need.workload, name),

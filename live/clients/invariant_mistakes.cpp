@@ -1,6 +1,7 @@
 #include "live/clients/invariant_mistakes.hpp"
 
 #include <string_view>
+#include <vector>
 
 #include "checkers/strings.hpp"
 #include "harness/plan/log_expression.hpp"
@@ -49,14 +50,29 @@ std::string without_subqueries(std::string_view code) {
   return text;
 }
 
-std::string_view last_column(std::string_view columns) {
-  std::size_t begin = 0;
+std::vector<std::string> split_columns(std::string_view list) {
+  std::vector<std::string> columns(1);
   int depth = 0;
-  for (std::size_t at = 0; at < columns.size(); ++at) {
-    depth += static_cast<int>(columns[at] == '(') - static_cast<int>(columns[at] == ')');
-    if (columns[at] == ',' && depth == 0) begin = at + 1;
+  for (const char c : list) {
+    depth += static_cast<int>(c == '(') - static_cast<int>(c == ')');
+    if (c == ',' && depth == 0) {
+      columns.emplace_back();
+    } else {
+      columns.back() += c;
+    }
   }
-  return columns.substr(begin);
+  return columns;
+}
+
+// Whether the column computes a condition, and the field is its result.
+bool is_grade(const std::string& column, const Value& field) {
+  static const LogExpression condition(R"([=<]|[^->]>|\b(is|like|between|in|exists)\b)");
+  static const LogExpression two_labels(R"(\bcase\b.*\bthen\s+''\s+else\s+''\s+end\b)");
+  if (field.is_string()) return two_labels.matches_line(outer_query(column));
+  if (field.kind() == Value::Kind::boolean) return condition.matches_line(column);
+  // MySQL has no Booleans, and a number may also come from a condition within a function or a CASE.
+  return (field == Value(0) || field == Value(1)) && condition.matches_line(outer_query(column)) &&
+         !strings::contains_any(column, {"case", "->"});
 }
 
 }  // namespace
@@ -106,19 +122,22 @@ bool is_verdict_row(const std::string& code, const Value& row) {
 }
 
 bool grades_every_row(const std::string& code, const Value& row) {
-  static const LogExpression filter(R"(\b(where|having|join|except|intersect)\b)");
-  if (row.as_list().empty()) return false;
-  // MySQL has no Booleans, and a number may also come from a condition within a function or a CASE.
-  static const LogExpression comparison(R"(^[^()]*(\([^()]*\)[^()]*)*[=<>])");
-  const Value& grade = row.as_list().back();
-  const std::string columns = select_list(code);
-  const std::string column(last_column(columns));
-  const bool is_bit = (grade == Value(0) || grade == Value(1)) && comparison.matches_line(column) &&
-                      !strings::contains_any(column, {"case", "->"});
-  const bool counts = strings::contains(without_subqueries(columns), "count(");
-  const bool is_filtered = counts ? strings::contains(code, "having") : filter.matches_line(code);
-  return (grade.kind() == Value::Kind::boolean || is_bit) &&
-         strings::contains_any(column, {"=", "<", " > ", ")>"}) && !is_filtered;
+  // A join on equal keys rarely selects the offending rows.
+  static const LogExpression filter(
+      R"(\b(where|having|except|intersect)\b|\bjoin\b.*([<>]|!=|\bnot\b))");
+  const auto grades = [&](const std::string& column, const Value& field) {
+    const bool counts = strings::contains(without_subqueries(column), "count(");
+    return is_grade(column, field) &&
+           !(counts ? strings::contains(code, "having") : filter.matches_line(code));
+  };
+  const std::vector<std::string> columns = split_columns(select_list(code));
+  const Value::List& fields = row.as_list();
+  if (fields.size() != columns.size())  // a star stands for several
+    return !fields.empty() && grades(columns.back(), fields.back());
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    if (grades(columns[i], fields[i])) return true;
+  }
+  return false;
 }
 
 bool changes_rows(const std::string& code) {

@@ -258,7 +258,8 @@ Value raw_redis_response(const Value& body, const Value& reply) {
 
 ClientMaker raw_sql_client(const ClientSettings& settings, SqlSessionMaker maker) {
   if (settings.options.boolean("primary", false)) {
-    throw settings.options.error("primary", "`client.primary` does not apply to a Lua workload");
+    throw settings.options.error(
+        "primary", "`client.primary` does not apply to templates, invariants or a Lua workload");
   }
   return session_client(
       [settings, maker = std::move(maker)](const ClientContext& place) {

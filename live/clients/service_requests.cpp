@@ -239,12 +239,12 @@ ClientMaker http_template_client(const Service& service, const ClientSettings& m
   };
   if (service.gets_clients) {
     settings = main;
-    settings.options = merged_client_options(main.options, service.node.client);
+    settings.options = combined_client_options(main.options, service.node.client);
   }
-  for (const char* key : {"done", "content_type"}) {
+  if (!service.gets_clients) settings.table = fmt::format("services.{}.client", service.name);
+  for (const char* key : {"done", "content_type", "answer"}) {
     if (!settings.options.has(key)) copy(key);
   }
-  copy("answer");
   for (const std::string& type : http_operations()) {
     const std::string text = main.options.text(type, "");
     if (service_of_template(text) != service.name) continue;
@@ -399,6 +399,21 @@ ClientMaker raw_service_client(const Service& service, std::shared_ptr<ClientRun
   ClientSettings settings = settings_of_service(service, std::move(run));
   settings.sends_raw_requests = true;
   return protocol->make(settings);
+}
+
+Options combined_client_options(const Options& general, const Options& specific) {
+  Options options = merged_client_options(general, specific);
+  if (!general.has("headers") || !specific.has("headers")) return options;
+  const Value& defaults = general.entries().at("headers").value;
+  const Options::Entry own = options.entries().at("headers");
+  if (!defaults.is_map() || !own.value.is_map()) return options;
+  Value::Map headers = own.value.as_map();
+  for (const Value::Field& header : defaults.as_map()) {
+    if (std::ranges::count(headers, header.first, &Value::Field::first) == 0)
+      headers.push_back(header);
+  }
+  options.set("headers", Value(std::move(headers)), own.line, own.column);
+  return options;
 }
 
 ClientMaker with_service_requests(ClientMaker main, const ClientSettings& settings,

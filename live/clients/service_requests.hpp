@@ -19,6 +19,10 @@ namespace faultrig::live {
 ClientMaker raw_service_client(const Service& service, std::shared_ptr<ClientRun> run,
                                const SourcePlace& place);
 
+// Returns the keys of two `client` tables, and the headers of both. Where they differ, `specific`
+// wins.
+Options combined_client_options(const Options& general, const Options& specific);
+
 // Wraps the client factory `main`, so that requests for another service, such as an application's
 // database, go to that service. `main` handles all others. Throws UsageError.
 ClientMaker with_service_requests(ClientMaker main, const ClientSettings& settings,

@@ -48,6 +48,8 @@ TEST(InvariantMistakes, include_a_condition_only_if_it_is_selected_for_all_rows)
   const Value row = Value::list({7, true});
   for (const char* sql : {
            "SELECT n, total >= 0 FROM orders",
+           "SELECT n, total IS NOT NULL AS ok FROM orders",
+           "SELECT o.n, o.total = sum(i.price) FROM orders o JOIN items i ON i.n = o.n GROUP BY 1",
            "SELECT n, count(*) = 1 FROM charges WHERE n > 0 GROUP BY n",
            "WITH c AS (SELECT n FROM charges) SELECT n, count(*) = 1 FROM c GROUP BY n",
        }) {
@@ -55,6 +57,8 @@ TEST(InvariantMistakes, include_a_condition_only_if_it_is_selected_for_all_rows)
   }
   for (const char* sql : {
            "SELECT n, paid FROM orders",
+           "SELECT n, body->'paid' FROM bad_orders",
+           "SELECT o.n, p.total > 0 FROM orders o JOIN payments p ON p.total <> o.total",
            "SELECT n, count(*) = 1 FROM charges GROUP BY n HAVING count(*) > 1",
            "SELECT n, (SELECT count(*) = 0 FROM sent) FROM orders WHERE NOT paid",
            "WITH m AS (SELECT n, count(*) FILTER (WHERE channel = 'mail') AS copies FROM sent "
@@ -62,6 +66,10 @@ TEST(InvariantMistakes, include_a_condition_only_if_it_is_selected_for_all_rows)
        }) {
     EXPECT_FALSE(grades_every_row(code(sql), row)) << sql;
   }
+  EXPECT_TRUE(grades_every_row(code("SELECT total >= 0, n FROM orders"), Value::list({true, 7})));
+  EXPECT_TRUE(
+      grades_every_row(code("SELECT n, CASE WHEN total >= 0 THEN 'ok' ELSE 'bad' END FROM orders"),
+                       Value::list({7, "ok"})));
 }
 
 }  // namespace

@@ -12,3 +12,11 @@ grep -q 'add on' runs/latest/nodes/api-1/log.txt || fail "api-1 got no update"
 
 sed -i 's/^replicas = 2/replicas = 1/' target.toml
 expect_exit 0 "${run[@]}" -w set --set target.mode=items
+
+# The service's own `client` table applies too, and its keys are checked.
+sed -i -e 's/^headers.*/headers = { X-Other = "1" }/' -e 's/^replicas = 1/&\nclient.headers = { X-Key = "open" }/' target.toml
+expect_exit 0 "${run[@]}" --set 'client.generate="POST /ids"'
+expect_exit 0 "${run[@]}" --set 'client.generate="api: POST /ids/{run}"'
+sed -i 's/client.headers/client.heders/' target.toml
+expect_exit 254 "${run[@]}"
+expect_output 'unknown key .heders'
