@@ -39,11 +39,10 @@ void Responsiveness::see(const Event& event, bool names_leader, bool is_before_f
   if (error_prefix(error) == cut_off_word) return;
   LastOutcomes& last = nodes_[event.node];
   if (!failure) last.response = event.time;
-  if (is_before_faults && last.only_hints_since && event.type == EventType::ok && event.f != "read")
+  if (is_before_faults && last.was_last_hint && event.type == EventType::ok && event.f != "read")
     ++last.updates_after_hints;
   if (names_leader) last.leader_hint = event.time;
-  last.only_hints_since =
-      names_leader ? std::optional(last.only_hints_since.value_or(event.time)) : std::nullopt;
+  last.was_last_hint = names_leader;
   const bool is_forbidden = http_status_in(error) / 100 == 4 && !is_about_client(error);
   const bool is_served = shows_service(event) && !is_unavailable_error(error) &&
                          (!is_forbidden || event.f == "acquire" || event.f == "release");
@@ -74,13 +73,17 @@ std::vector<NodeName> Responsiveness::refusing_since(Time since,
 }
 
 bool Responsiveness::has_named_leader_since(Time since, const NodeName& node) const {
-  constexpr int min_updates_of_shard = 3;
-  const auto found = nodes_.find(node);
-  if (found == nodes_.end()) return false;
-  const LastOutcomes& last = found->second;
-  if (last.updates_after_hints < min_updates_of_shard) return last.leader_hint >= since;
-  return last.only_hints_since &&
-         last.leader_hint >= std::max(since, *last.only_hints_since) + std::chrono::seconds(1);
+  return nodes_.contains(node) && nodes_.at(node).leader_hint >= since;
+}
+
+bool Responsiveness::is_shard(const NodeName& node) const {
+  constexpr int min_updates = 3;  // a change of leader explains one
+  return nodes_.contains(node) && nodes_.at(node).updates_after_hints >= min_updates;
+}
+
+bool Responsiveness::only_redirects_since(Time since, const NodeName& node) const {
+  const Time from = nodes_.contains(node) ? std::max(since, nodes_.at(node).refusal) : since;
+  return has_named_leader_since(from + std::chrono::seconds(1), node);
 }
 
 std::vector<NodeName> Responsiveness::silent_since(Time since) const {

@@ -42,17 +42,20 @@ class Responsiveness {
   std::vector<NodeName> refusing_since(Time since, const std::vector<NodeName>& all) const;
   // Whether requests have failed from `since` on, and none has succeeded.
   bool has_only_failed_since(Time since) const { return failure_ >= since && success_ < since; }
-  // Returns whether a response of `node` has named another node as the leader from `since` on. A
-  // shard also does that for the keys of others, so it must have done nothing else for a second.
+  // Returns whether a response of `node` has named another node as the leader from `since` on.
   bool has_named_leader_since(Time since, const NodeName& node) const;
+  // Whether the node kept serving some updates and redirecting others before the faults.
+  bool is_shard(const NodeName& node) const;
+  // Whether the node has refused nothing for a second from `since` on, and then named a leader.
+  bool only_redirects_since(Time since, const NodeName& node) const;
 
  private:
   struct LastOutcomes {
     Time response = Time::min(), timeout = Time::min();
     Time service = Time::min(), refusal = Time::min(), leader_hint = Time::min();
     bool served_before_faults = false;
-    std::optional<Time> only_hints_since = {};
-    int updates_after_hints = 0;  // before the faults; several show that it is a shard
+    bool was_last_hint = false;
+    int updates_after_hints = 0;  // before the faults
   };
   Time success_ = Time::min(), failure_ = Time::min();  // the last, on any node
   std::map<NodeName, LastOutcomes> nodes_;

@@ -191,7 +191,10 @@ class RunInProgress {
           event.f != "dequeue" || plan_.workload != "queue" ||
           !plan_.workload_options.has("dequeue_weight") ||
           plan_.workload_options.entries().at("dequeue_weight").value != Value(0);
-      if (is_in_load) updates_.see(event, record_.healed ? after_healing : earlier, parts_.codec);
+      const bool is_for_other_shard =
+          interpreter_->has_leader_hint() && responsiveness_.is_shard(event.node);
+      if (is_in_load && !is_for_other_shard)
+        updates_.see(event, record_.healed ? after_healing : earlier, parts_.codec);
     }
     if (record_.healed) {
       if (parts_.folder != nullptr) last_word_.see(event);
@@ -609,11 +612,15 @@ class RunInProgress {
     const bool is_replicated = parts_.resumes_after_final_reads;
     // Unless every node accepts updates, as when followers forward them, any one may be the leader.
     const bool needs_one_node = is_replicated && !updates_.have_all_served();
+    const Time began = now();
     const auto unserved = [&] {
       std::vector<NodeName> nodes = updates_.awaited();
       std::erase_if(nodes, [&](const NodeName& node) {
-        return updates_.has_recovered() &&
-               (needs_one_node || responsiveness_.has_named_leader_since(*record_.connected, node));
+        const bool leaves_it_to_others =
+            responsiveness_.is_shard(node)
+                ? responsiveness_.only_redirects_since(began, node)
+                : responsiveness_.has_named_leader_since(*record_.connected, node);
+        return updates_.has_recovered() && (needs_one_node || leaves_it_to_others);
       });
       return nodes;
     };

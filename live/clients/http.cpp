@@ -76,18 +76,15 @@ HttpTemplates templates_of(const ClientSettings& settings) {
   }
   if (templates.requests.contains("cas") && templates.requests.at("cas").uses("etag"))
     templates.etags = std::make_shared<SeenEtags>();
+  if (templates.etags && !templates.requests.contains("read") && settings.workload == "register") {
+    throw options.error("cas", "a `cas` gets its {etag} from a `client.read` of the same service",
+                        "name the same service in both templates");
+  }
   if (templates.answers.empty()) {
     throw options.error("protocol", "an HTTP client needs request templates",
                         "for example read = \"GET /kv/{key}\", write = \"PUT /kv/{key} {value}\"");
   }
   return templates;
-}
-
-bool uses_etag(const Options& options) {
-  return std::ranges::any_of(options.entries(), [](const auto& entry) {
-    return entry.first.starts_with("cas") &&
-           strings::contains(entry.second.value.to_string(), "{etag}");
-  });
 }
 
 // Whether the text cannot be the beginning of a longer value, as a number or plain text can.
@@ -553,16 +550,9 @@ void expect_http_templates(const ClientSettings& settings) {
     }
     const std::string text = options.text(operation, "");
     std::optional<HttpTemplate> request;
-    const std::string service = service_of_template(text);
-    if (service.empty()) request.emplace(settings, operation);
+    if (service_of_template(text).empty()) request.emplace(settings, operation);
     static const LogExpression method_and_path(R"(^[^ ]+: +[A-Z]+ +/)");
     const bool is_http = request || method_and_path.matches_line(text);
-    const std::string reader = service_of_template(options.text("read", ""));
-    if (operation == "cas" && reader != service && !reader.empty() && uses_etag(options)) {
-      throw options.error(
-          "cas", "a `cas` with {etag} gets it from `client.read`, which names another service",
-          "name the same service in both templates");
-    }
     for (const std::string_view name : template_fields) {
       const std::string braced = fmt::format("{{{}}}", name);
       const bool is_used =

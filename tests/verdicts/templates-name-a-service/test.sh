@@ -19,4 +19,4 @@ expect_exit 0 "${run[@]}" --set 'client.generate="POST /ids"'
 expect_exit 0 "${run[@]}" --set 'client.generate="api: POST /ids/{run}"'
 sed -i 's/client.headers/client.heders/' target.toml
 expect_exit 254 "${run[@]}"
-expect_output 'unknown key .heders'
+expect_output 'unknown key .services.api.client.heders'
