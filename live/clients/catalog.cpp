@@ -65,7 +65,7 @@ const ClientProtocol& protocol_named(const std::string& name, const Options& opt
                       did_you_mean(name, protocol_names()));
 }
 
-// The `client` table of the only service under test has defaults for [client].
+// If only one service gets clients, its own `client` table applies to them too.
 Options manifest_client(const TargetManifest& manifest) {
   const auto asked = std::ranges::find(manifest.services, true, &Service::gets_clients);
   if (std::ranges::count(manifest.services, true, &Service::gets_clients) != 1 ||
@@ -73,7 +73,7 @@ Options manifest_client(const TargetManifest& manifest) {
       manifest.client.text("protocol", "") != "http") {
     return manifest.client;
   }
-  return combined_client_options(asked->node.client, manifest.client);
+  return with_service_options(manifest.client, *asked);
 }
 
 // What the plan says of the clients takes the place of what the manifest says.

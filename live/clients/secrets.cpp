@@ -11,6 +11,7 @@
 #include <random>
 #include <vector>
 
+#include "checkers/strings.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/secret.hpp"
 #include "harness/store.hpp"
@@ -308,6 +309,13 @@ std::optional<Secret> read_secret(const Options& client, const std::string& key,
   const Value& literal = client.entries().at(key).value;
   if (literal.is_string()) return Secret(literal.as_string());
   throw client.error(key, fmt::format("`client.{}` must be a string", key), "put it in quotes");
+}
+
+Options without_login(const Options& options) {
+  return without_options(options, [](std::string_view name, const Options::Entry&) {
+    constexpr std::string_view keys[] = {"user", "password", "token", "authorization"};
+    return strings::is_among(name.substr(0, name.find('_')), keys);
+  });
 }
 
 Options merged_client_options(const Options& manifest, const Options& plan) {

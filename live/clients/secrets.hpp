@@ -55,6 +55,8 @@ std::optional<Secret> read_secret(const Options& client, const std::string& key,
 // The manifest's options with those of the plan over them. A secret that the plan gives in one way
 // replaces the one that the manifest gives in another.
 Options merged_client_options(const Options& manifest, const Options& plan);
+// Leaves out the user, password, token and authorization, however they are given.
+Options without_login(const Options& options);
 
 // Where secrets are kept in private files.
 struct SecretVault {

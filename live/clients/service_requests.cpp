@@ -239,7 +239,7 @@ ClientMaker http_template_client(const Service& service, const ClientSettings& m
   };
   if (service.gets_clients) {
     settings = main;
-    settings.options = combined_client_options(main.options, service.node.client);
+    settings.options = with_service_options(main.options, service);
   }
   if (!service.gets_clients) settings.table = fmt::format("services.{}.client", service.name);
   for (const char* key : {"done", "content_type", "answer"}) {
@@ -401,18 +401,21 @@ ClientMaker raw_service_client(const Service& service, std::shared_ptr<ClientRun
   return protocol->make(settings);
 }
 
-Options combined_client_options(const Options& general, const Options& specific) {
-  Options options = merged_client_options(general, specific);
-  if (!general.has("headers") || !specific.has("headers")) return options;
-  const Value& defaults = general.entries().at("headers").value;
-  const Options::Entry own = options.entries().at("headers");
-  if (!defaults.is_map() || !own.value.is_map()) return options;
-  Value::Map headers = own.value.as_map();
+Options with_service_options(const Options& client, const Service& service) {
+  const Options& own = service.node.client;
+  const bool has_login = without_login(own).entries().size() < own.entries().size();
+  Options options = has_login ? without_login(client) : client;
+  options.take(own);
+  if (!client.has("headers") || !own.has("headers")) return options;
+  const Value& defaults = client.entries().at("headers").value;
+  const Options::Entry& own_headers = own.entries().at("headers");
+  if (!defaults.is_map() || !own_headers.value.is_map()) return options;
+  Value::Map headers = own_headers.value.as_map();
   for (const Value::Field& header : defaults.as_map()) {
     if (std::ranges::count(headers, header.first, &Value::Field::first) == 0)
       headers.push_back(header);
   }
-  options.set("headers", Value(std::move(headers)), own.line, own.column);
+  options.set("headers", Value(std::move(headers)), own_headers.line, own_headers.column);
   return options;
 }
 

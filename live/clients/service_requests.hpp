@@ -19,9 +19,9 @@ namespace faultrig::live {
 ClientMaker raw_service_client(const Service& service, std::shared_ptr<ClientRun> run,
                                const SourcePlace& place);
 
-// Returns the keys of two `client` tables, and the headers of both. Where they differ, `specific`
-// wins.
-Options combined_client_options(const Options& general, const Options& specific);
+// Adds the service's own `client` table to [client]. Its keys, its login and each of its headers
+// replace those of [client].
+Options with_service_options(const Options& client, const Service& service);
 
 // Wraps the client factory `main`, so that requests for another service, such as an application's
 // database, go to that service. `main` handles all others. Throws UsageError.

@@ -17,6 +17,8 @@ expect_exit 0 "${run[@]}" -w set --set target.mode=items
 sed -i -e 's/^headers.*/headers = { X-Other = "1" }/' -e 's/^replicas = 1/&\nclient.headers = { X-Key = "open" }/' target.toml
 expect_exit 0 "${run[@]}" --set 'client.generate="POST /ids"'
 expect_exit 0 "${run[@]}" --set 'client.generate="api: POST /ids/{run}"'
+expect_exit 254 "${run[@]}" --set client.answr=id
+expect_output 'unknown key .client.answr'
 sed -i 's/client.headers/client.heders/' target.toml
 expect_exit 254 "${run[@]}"
 expect_output 'unknown key .services.api.client.heders'
