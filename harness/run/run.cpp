@@ -208,8 +208,9 @@ class RunInProgress {
     }
   }
 
-  // The final reads may wait for longer than the recovery timeout, which still holds.
+  // The final reads may wait for longer than a stated `recovery.within`, which still holds.
   void note_overdue_failure(const Event& event) {
+    if (parts_.supervisor->policy().recovery_timeout.count() == 0) return;
     if (!may_show_outage(event) || event.time < recovery_deadline() + plan_.timeout ||
         parts_.setup == nullptr || !plan_.workload_script.empty() || injector_.records().empty() ||
         parts_.supervisor->has_corrupted_data()) {

@@ -60,7 +60,8 @@ TEST(NothingSucceeded, SaysWhatTheRequestsMet) {
     operations.push_back(make_operation(i, "cas", 1, {}, Outcome::info, i, i + 1, "n1"));
     operations.back().error = "timed-out: no answer within 1000 ms";
   }
-  EXPECT_EQ(describe_total_failure(operations), "No request was answered: 250 timed out");
+  EXPECT_EQ(describe_total_failure(operations),
+            "No request was answered: 250 timed out; if the system is slow, raise --timeout");
   operations[0].error = "not-sent: connection refused";
   EXPECT_TEXT(describe_total_failure(operations));
   operations[0].error = "temporarily-unavailable: no leader";
