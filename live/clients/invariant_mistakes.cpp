@@ -121,7 +121,7 @@ bool is_verdict_row(const std::string& code, const Value& row) {
   return field.is_nil() || field == Value(0) || field == Value(false) || field == Value(true);
 }
 
-bool grades_every_row(const std::string& code, const Value& row) {
+bool grades_every_row(const std::string& code, const Value& row, bool is_eventual) {
   // A join on equal keys rarely selects the offending rows.
   static const LogExpression filter(
       R"(\b(where|having|except|intersect)\b|\bjoin\b.*([<>]|!=|\bnot\b))");
@@ -132,8 +132,13 @@ bool grades_every_row(const std::string& code, const Value& row) {
   };
   const std::vector<std::string> columns = split_columns(select_list(code));
   const Value::List& fields = row.as_list();
-  if (fields.size() != columns.size())  // a star stands for several
-    return !fields.empty() && grades(columns.back(), fields.back());
+  if (fields.empty()) return false;
+  if (is_eventual && (fields.back().is_string() || strings::contains(code, "join") ||
+                      !strings::contains_any(columns.back(), {"=", "<", ">"}))) {
+    return false;
+  }
+  const bool has_star = fields.size() != columns.size();
+  if (is_eventual || has_star) return grades(columns.back(), fields.back());
   for (std::size_t i = 0; i < fields.size(); ++i) {
     if (grades(columns[i], fields[i])) return true;
   }

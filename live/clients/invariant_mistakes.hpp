@@ -19,7 +19,9 @@ bool always_returns_row(const std::string& code);
 // The single 0, null or boolean of a query that computes its verdict itself.
 bool is_verdict_row(const std::string& code, const Value& row);
 // Such as SELECT count(*) = 1 FROM charges GROUP BY order_id, which returns the correct rows too.
-bool grades_every_row(const std::string& code, const Value& row);
+// An eventual invariant may list a whole backlog with its details, so only a comparison in its last
+// column counts.
+bool grades_every_row(const std::string& code, const Value& row, bool is_eventual);
 // Such as WITH gone AS (DELETE FROM orders RETURNING id) SELECT ..., or the DELETE alone. Both pass
 // for queries.
 bool changes_rows(const std::string& code);

@@ -449,7 +449,8 @@ class SqlInvariantWatch final : public RunObserver {
           fmt::format("invariant `{}` always returns a row", query.invariant.name),
           "an invariant must return no rows; select the offending rows, or add a HAVING clause");
     }
-    if (!rows->as_list().empty() && grades_every_row(query.code, rows->as_list().front())) {
+    if (!rows->as_list().empty() &&
+        grades_every_row(query.code, rows->as_list().front(), query.invariant.is_eventual)) {
       throw query.invariant.place.error(
           fmt::format("invariant `{}` returns true or false for every row", query.invariant.name),
           "select only the offending rows, with WHERE or HAVING");

@@ -53,7 +53,7 @@ TEST(InvariantMistakes, include_a_condition_only_if_it_is_selected_for_all_rows)
            "SELECT n, count(*) = 1 FROM charges WHERE n > 0 GROUP BY n",
            "WITH c AS (SELECT n FROM charges) SELECT n, count(*) = 1 FROM c GROUP BY n",
        }) {
-    EXPECT_TRUE(grades_every_row(code(sql), row)) << sql;
+    EXPECT_TRUE(grades_every_row(code(sql), row, false)) << sql;
   }
   for (const char* sql : {
            "SELECT n, paid FROM orders",
@@ -61,15 +61,26 @@ TEST(InvariantMistakes, include_a_condition_only_if_it_is_selected_for_all_rows)
            "SELECT o.n, p.total > 0 FROM orders o JOIN payments p ON p.total <> o.total",
            "SELECT n, count(*) = 1 FROM charges GROUP BY n HAVING count(*) > 1",
            "SELECT n, (SELECT count(*) = 0 FROM sent) FROM orders WHERE NOT paid",
-           "WITH m AS (SELECT n, count(*) FILTER (WHERE channel = 'mail') AS copies FROM sent "
-           "GROUP BY n) SELECT o.* FROM orders o LEFT JOIN m USING (n) WHERE copies IS NULL",
+           "WITH m AS (SELECT count(*) FILTER (WHERE k = 1) c FROM s) SELECT o.* FROM o, m",
        }) {
-    EXPECT_FALSE(grades_every_row(code(sql), row)) << sql;
+    EXPECT_FALSE(grades_every_row(code(sql), row, false)) << sql;
   }
-  EXPECT_TRUE(grades_every_row(code("SELECT total >= 0, n FROM orders"), Value::list({true, 7})));
+  EXPECT_TRUE(
+      grades_every_row(code("SELECT total >= 0, n FROM orders"), Value::list({true, 7}), false));
   EXPECT_TRUE(
       grades_every_row(code("SELECT n, CASE WHEN total >= 0 THEN 'ok' ELSE 'bad' END FROM orders"),
-                       Value::list({7, "ok"})));
+                       Value::list({7, "ok"}), false));
+}
+
+TEST(InvariantMistakes, do_not_include_the_details_of_a_backlog) {
+  const auto is_refused = [](const char* sql, const Value::List& row) {
+    return grades_every_row(code(sql), Value(row), true);
+  };
+  EXPECT_FALSE(is_refused("SELECT tries > 0, count(*) FROM outbox GROUP BY 1", {true, 7}));
+  EXPECT_FALSE(is_refused("SELECT id, error IS NULL FROM outbox", {7, true}));
+  EXPECT_FALSE(
+      is_refused("SELECT id, CASE WHEN n > 0 THEN 'old' ELSE 'new' END FROM outbox", {7, "new"}));
+  EXPECT_TRUE(is_refused("SELECT id, state = 'sent' FROM outbox", {7, true}));
 }
 
 }  // namespace
