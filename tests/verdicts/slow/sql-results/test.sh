@@ -21,5 +21,8 @@ sed -i 's/^no_rows = .*/no_rows = "SELECT EXISTS (SELECT FROM kv WHERE k < 0)"/'
 run 254
 expect_output 'always returns a row'
 sed -i 's/^no_rows = .*/no_rows = "SELECT 7"/' target.toml
+run 254
+expect_output 'always returns a row'
+sed -i 's/^no_rows = .*/no_rows = "SELECT k FROM (VALUES (7)) AS seeded (k)"/' target.toml
 run 2
 expect_output 'before the first request'
