@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <ranges>
 #include <set>
 #include <utility>
@@ -12,10 +13,13 @@
 
 #include "campaign/trial_history.hpp"
 #include "checkers/built_in_checks.hpp"
+#include "checkers/history/jsonl.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
 #include "checkers/invariants/capped_list.hpp"
+#include "checkers/transactions/access_text.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "harness/run/recovery_history.hpp"
 #include "harness/run/remaining_rows.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/update_recovery.hpp"
@@ -99,7 +103,8 @@ std::string last_refusal(const History& history) {
   constexpr int min_refusals = 10;
   std::map<std::string, std::pair<int, std::string>> by_kind;
   for (const Operation& update : history.operations()) {
-    if (update.f == "read" || !update.complete_time) continue;
+    const bool is_read = update.f == "read" || (update.f == "txn" && is_read_only(update.input));
+    if (is_read || !update.complete_time) continue;
     const bool is_refused = update.error && !transport_failure_of(*update.error);
     auto& [refusals, error] = by_kind[update.f];
     refusals = is_refused ? refusals + 1 : 0;
@@ -112,6 +117,14 @@ std::string last_refusal(const History& history) {
     }
   }
   return "";
+}
+
+// The last updates of a run may have come after its history.
+std::string last_refusal_in(const Trial& trial) {
+  const std::filesystem::path later = trial.folder / recovery_history_file;
+  if (trial.folder.empty() || !std::filesystem::exists(later))
+    return analyze_history(trial, last_refusal);
+  return last_refusal(read_history_jsonl(read_file(later), later.string()).history);
 }
 
 std::string without_digits(std::string text) {
@@ -432,7 +445,7 @@ bool is_about_missing_work(const Finding& finding, const RunRecord& record) {
 
 std::string MissingWorkControls::cause_of_refusals(const Trial& trial, const RunPlan& plain,
                                                    const MakeRun& make) {
-  const std::string error = analyze_history(trial, last_refusal);
+  const std::string error = last_refusal_in(trial);
   if (error.empty()) return "";
   const RunRecord& record = trial.run.record;
   const std::lock_guard lock(mutex_);

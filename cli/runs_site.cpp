@@ -29,9 +29,9 @@ namespace {
 namespace fs = std::filesystem;
 
 // Files of a run that are shown as they are.
-constexpr std::array<std::string_view, 7> shown_files = {
-    "story.txt",    "plan.toml",     "run.json",   "verdict.json",
-    "faults.jsonl", "history.jsonl", "clients.txt"};
+constexpr std::array<std::string_view, 8> shown_files = {
+    "story.txt",    "plan.toml",     "run.json",       "verdict.json",
+    "faults.jsonl", "history.jsonl", "recovery.jsonl", "clients.txt"};
 
 std::string value_of(const live::UrlTarget& target, const std::string& name) {
   const auto found = target.query.find(name);

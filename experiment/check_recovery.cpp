@@ -288,6 +288,12 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
                                       std::span<const Operation> operations) {
   if (!record.recovery || !record.healed) return std::nullopt;
   const RecoveryRecord& recovery = *record.recovery;
+  std::vector<Operation> with_later;
+  if (!recovery.without_updates.empty() && !recovery.later_operations.empty()) {
+    with_later.assign(operations.begin(), operations.end());
+    std::ranges::copy(recovery.later_operations, std::back_inserter(with_later));
+    operations = with_later;
+  }
   Verdict verdict;
   verdict.checker = checks::recovery;
   verdict.procedure = fmt::format("waited up to {} after healing", seconds(recovery.timeout));
@@ -368,9 +374,12 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     }
     std::vector<Operation> before, unserved;
     for (const Operation& operation : operations) {
+      // A transaction that has succeeded on such a node has only read.
+      const bool is_read =
+          operation.f == "read" || (operation.f == "txn" && operation.outcome == Outcome::ok);
       if (operation.invoke_time < record.connected) {
         before.push_back(operation);
-      } else if (operation.node == node && operation.f != "read") {
+      } else if (operation.node == node && !is_read) {
         unserved.push_back(operation);
       }
     }

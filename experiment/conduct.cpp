@@ -133,6 +133,18 @@ bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
          std::ranges::none_of(workload.checkers, needs_final_state);
 }
 
+// Returns when the load resumes after healing, or nothing if it does not. A script says for itself
+// what is sent, and a challenge counts the messages for each operation of the history.
+std::optional<LoadResumes> when_load_resumes(const RunPlan& plan, const TargetManifest& manifest,
+                                             const Workload& workload) {
+  if (checks_updates_after_healing(plan, manifest)) return LoadResumes::before_final_reads;
+  if (checks_updates_last(plan, manifest, workload)) return LoadResumes::after_final_reads;
+  const bool is_scripted = !plan.workload_script.empty() || is_script_name(plan.workload);
+  const bool is_users = has_user_setup(plan, manifest) || plan.is_program();
+  if (is_scripted || !is_users || !plan.challenge.empty()) return std::nullopt;
+  return LoadResumes::after_history;
+}
+
 // Runs more load before the final reads, because a cache that the last fault has broken shows that
 // only when a key is read, written and read again. Requires a resumable load, which writes each key
 // once in twice the allowed staleness.
@@ -265,11 +277,11 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
       manifest.client.has("command") || plan.client_options.has("command");
   const auto misreported_timeouts =
       client && has_client_program ? treat_timeouts_as_unknown(workload) : nullptr;
-  const bool updates_first = checks_updates_after_healing(plan, manifest);
-  const bool resumes_load =
-      !is_simulated && (updates_first || checks_updates_last(plan, manifest, workload));
-  if (resumes_load) workload.main = resumable(std::move(workload.main));
-  if (resumes_load && plan.workload == "cache") exercise_cache_after_healing(plan, workload);
+  const auto resumes = is_simulated ? std::nullopt : when_load_resumes(plan, manifest, workload);
+  if (resumes) workload.main = resumable(std::move(workload.main));
+  if (resumes == LoadResumes::before_final_reads && plan.workload == "cache") {
+    exercise_cache_after_healing(plan, workload);
+  }
   GeneratorPtr load = workload.main;
   std::optional<ScriptClock> clock;
   if (has_waits(plan)) {
@@ -289,11 +301,14 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
                  context.folder,
                  observers};
   parts.probe = workload.probe;
-  if (resumes_load) parts.resumed_load = workload.main;
-  parts.resumes_after_final_reads = resumes_load && !updates_first;
-  parts.has_sticky_clients = has_sessions(plan);
+  if (resumes) {
+    parts.resumed_load = workload.main;
+    parts.load_resumes = *resumes;
+  }
+  parts.has_sticky_clients = has_sessions(plan) && resumes != LoadResumes::after_history;
   // A read after the final ones would make an update that is still spreading look lost.
-  if (parts.resumes_after_final_reads && (plan.workload == "set" || plan.workload == "counter")) {
+  if (resumes == LoadResumes::after_final_reads &&
+      (plan.workload == "set" || plan.workload == "counter")) {
     parts.resumed_load = std::make_unique<WithoutReads>(workload.main);
   }
   parts.final_wait = workload.final_wait;

@@ -54,7 +54,8 @@ RunHooks ProgressWatch::attach(RunParts& parts) {
   supervisor_ = parts.supervisor;
   driver_ = &parts.driver;
   // The last fault may end with the main phase, so the wait that follows it counts too.
-  const bool resumes = parts.resumed_load != nullptr && !parts.resumes_after_final_reads;
+  const bool resumes =
+      parts.resumed_load != nullptr && parts.load_resumes == LoadResumes::before_final_reads;
   return {.on_event = true, .on_progress = resumes, .on_tick = resumes, .has_seen_enough = true};
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checkers/history/event.hpp"
+#include "checkers/history/operation.hpp"
 #include "harness/cluster.hpp"
 
 namespace faultrig {
@@ -61,6 +62,8 @@ struct RecoveryRecord {
   std::vector<PendingChange> pending_changes = {};
   // Nodes that had not served again when the timeout passed. They may have done so later.
   std::set<std::string> late = {};
+  // The requests that were sent after the history had ended (recovery_history.hpp).
+  std::vector<Operation> later_operations = {};
 };
 
 // Returns the kind of failure, such as "a node does not respond", or "" if the record shows none.

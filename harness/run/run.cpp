@@ -20,6 +20,7 @@
 #include "harness/run/interpreter.hpp"
 #include "harness/run/progress_probe.hpp"
 #include "harness/run/readiness.hpp"
+#include "harness/run/recovery_history.hpp"
 #include "harness/run/responsiveness.hpp"
 #include "harness/run/run_watch.hpp"
 #include "harness/run/service.hpp"
@@ -50,6 +51,7 @@ class RunInProgress {
         parts_(std::move(parts)),
         injector_(parts_.injector),
         facts_(facts_of(plan)),
+        updates_(plan.workload == "fencing"),
         watch_(parts_, record_, [this](const ClockReading& reading) {
           history_->note(reading.at, "clock-offsets", offsets_value(reading));
         }) {
@@ -175,7 +177,11 @@ class RunInProgress {
 
   void note(const Event& event) {
     if (parts_.setup != nullptr) parts_.setup->see(event, !injector_.records().empty());
-    history_->write(event);
+    if (recovery_history_) {
+      recovery_history_->write(event);
+    } else {
+      history_->write(event);
+    }
     if (progress_) progress_->see(event);
     if (!parts_.is_simulated) {
       const bool names_leader = interpreter_->has_leader_hint();
@@ -289,7 +295,11 @@ class RunInProgress {
       cut_off(error.what());
       throw;
     }
-    if (history_->failure()) throw EnvironmentError(*history_->failure());
+    if (recorder().failure()) throw EnvironmentError(*recorder().failure());
+  }
+
+  const HistoryRecorder& recorder() const {
+    return recovery_history_ ? recovery_history_->recorder() : *history_;
   }
 
   // Liveness without a minority: a majority drawn by the seed is made whole, the others are cut off
@@ -529,11 +539,12 @@ class RunInProgress {
   void final_phase() {
     assert_that(record_.main_ended && interpreter_, "the final reads follow the main phase");
     if (parts_.final == nullptr) return;
-    if (!parts_.resumes_after_final_reads) await_updates();
+    const bool updates_come_first = parts_.load_resumes == LoadResumes::before_final_reads;
+    if (updates_come_first) await_updates();
     final_reads();
     if (!record_.recovered && should_serve()) await_service();
     if (has_read_too_early()) final_reads();
-    if (record_.recovered && !parts_.resumes_after_final_reads) await_steady_reads();
+    if (record_.recovered && updates_come_first) await_steady_reads();
     if (record_.recovered || watch_.is_stopped()) return;
     if (record_.recovery && record_.recovery->unserved_since) return;  // that verdict says it
     record_.warnings.push_back(fmt::format("no final {} succeeded in the {} ms after healing",
@@ -610,7 +621,7 @@ class RunInProgress {
   void await_updates() {
     if (parts_.resumed_load == nullptr || injector_.records().empty() || !is_able_to_serve())
       return;
-    const bool is_replicated = parts_.resumes_after_final_reads;
+    const bool is_replicated = parts_.load_resumes != LoadResumes::before_final_reads;
     // Unless every node accepts updates, as when followers forward them, any one may be the leader.
     const bool needs_one_node = is_replicated && !updates_.have_all_served();
     const Time began = now();
@@ -672,11 +683,31 @@ class RunInProgress {
 
   // These come last, because an update may repair a replica that has stayed behind.
   void await_updates_of_replicas() {
-    if (!parts_.resumes_after_final_reads || !record_.recovered ||
+    if (parts_.load_resumes != LoadResumes::after_final_reads || !record_.recovered ||
         !parts_.observers.stuck_nodes().empty()) {
       return;
     }
     wait_for_system([&] { await_updates(); });
+  }
+
+  // Ends the history, so no other request may follow.
+  void await_updates_after_history() {
+    if (parts_.load_resumes != LoadResumes::after_history || injector_.records().empty() ||
+        !is_able_to_serve() || (parts_.final != nullptr && !record_.recovered) ||
+        !parts_.observers.stuck_nodes().empty()) {
+      return;
+    }
+    RecoveryRecord& recovery = *record_.recovery;
+    if (!recovery_failure(recovery).empty()) return;
+    recovery_history_.emplace(parts_.folder);
+    wait_for_system([&] { await_updates(); });
+    if (!recovery.without_updates.empty() && parts_.supervisor->restart_after_disk_errors()) {
+      recovery.without_updates.clear();
+      record_.connected.reset();
+      wait_for_system([&] { measure_connectivity(); });
+      wait_for_system([&] { await_updates(); });
+    }
+    recovery.later_operations = recovery_history_->finish();
   }
 
   std::vector<NodeName> nodes_with_clients() const {
@@ -690,7 +721,7 @@ class RunInProgress {
     return *record_.connected + record_.recovery->timeout;
   }
 
-  std::int64_t completed() const { return history_->ok() + history_->fail() + history_->info(); }
+  std::int64_t completed() const { return recorder().ok() + recorder().fail() + recorder().info(); }
 
   // Whether the cluster has served before, and nothing but its own state keeps it from serving now.
   bool should_serve() { return history_->ok() > 0 && !served_after_healing_ && is_able_to_serve(); }
@@ -893,6 +924,7 @@ class RunInProgress {
     if (has_questions && !is_stuck) await_updates_of_replicas();
     if (has_questions && !is_stuck) await_service_of_each_node();
     if (has_questions && !broken_promise_) attempt([&] { retry_after_disk_errors(); });
+    if (has_questions && !broken_promise_) attempt([&] { await_updates_after_history(); });
     if (has_questions && record_.recovery && !watch_.is_stopped()) {
       // Only a change that has had its whole wait counts.
       if (parts_.supervisor->completed_changes() == changes_at_timeout_) {
@@ -969,6 +1001,7 @@ class RunInProgress {
   RunRecord record_;
   RunWatch watch_;
   std::optional<HistoryRecorder> history_;
+  std::optional<RecoveryHistory> recovery_history_;  // replaces `history_` once that has ended
   std::optional<Interpreter> interpreter_;
 };
 

@@ -9,6 +9,8 @@
 // 7. If none succeeded, wait until the system serves a request, and read again.
 // 8. Let the nodes rest if an observer asks for that (run_observer.hpp), and stop them.
 //
+// With the user's own nodes, the load also resumes until updates work again; see LoadResumes.
+//
 // Faults are healed however the run ends, also after an interruption or an error. An
 // EnvironmentError ends the run early, but is only recorded, so the history so far is still
 // checked.
@@ -40,6 +42,15 @@ struct AwaitedNode {
   std::string last_failure = {};  // the last error and output of its readiness or bootstrap command
 };
 
+// When the load resumes after healing, to show that updates work again.
+enum class LoadResumes {
+  before_final_reads,
+  // In a replicated store, an update may repair the divergence that those reads look for.
+  after_final_reads,
+  // The checkers take the final reads for the final state, so the history must end with them.
+  after_history
+};
+
 // The components and settings of a run. Everything that they refer to must outlive the run.
 struct RunParts {
   Cluster& cluster;
@@ -67,9 +78,7 @@ struct RunParts {
   Duration final_wait{};        // how much longer `final` may take once the system serves
   // Continues the clients' load after healing, until updates work again; may be nullptr.
   GeneratorPtr resumed_load = nullptr;
-  // Delays that load until after the final reads, because in a replicated store an update may
-  // repair the divergence that they look for.
-  bool resumes_after_final_reads = false;
+  LoadResumes load_resumes = LoadResumes::before_final_reads;
   // The resumed load leaves each client on its node, since a move would break its session.
   bool has_sticky_clients = false;
 };

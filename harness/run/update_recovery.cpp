@@ -79,10 +79,11 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
   if (period == Period::before_faults && is_declined_write) declines_writes_ = true;
   if (period == Period::after_healing) {
     // A plain write has no condition that could fail. A repeated add may be declined, but the load
-    // also has new ones.
-    const bool is_failed_insert = event.type != EventType::ok && inserts_new_item(event.f);
-    const bool is_refused =
-        refuses_every_update(event) || is_failed_insert || (is_declined_write && !declines_writes_);
+    // also has new ones. Any transaction may abort, but not all of them.
+    const bool must_succeed = inserts_new_item(event.f) || event.f == "send" || event.f == "txn";
+    const bool is_refused = refuses_every_update(event) ||
+                            (must_succeed && event.type != EventType::ok) ||
+                            (is_declined_write && !declines_writes_);
     if ((shows_service(event) && !is_refused) || is_out_of_capacity(event)) {
       served_after_healing_.insert(event.node);
       awaited_kinds_.erase(event.f);

@@ -44,6 +44,10 @@ class UpdateRecovery {
  public:
   enum class Period { before_faults, under_faults, after_healing };
 
+  // `has_conditional_writes` says that the system may decline a write, as it does a fenced one.
+  explicit UpdateRecovery(bool has_conditional_writes = false)
+      : declines_writes_(has_conditional_writes) {}
+
   // Records a client's event. `codec` distinguishes updates from reads.
   void see(const Event& event, Period period, const ClientCodec& codec);
 
@@ -73,7 +77,7 @@ class UpdateRecovery {
   };
   std::map<std::string, NodesOfKind> kinds_;
   std::set<ProcessId> updating_;
-  bool declines_writes_ = false;         // even before the first fault
+  bool declines_writes_;                 // even before the first fault
   std::set<std::string> awaited_kinds_;  // these succeeded before the first fault
   std::set<NodeName> ever_served_, served_before_faults_, served_after_healing_;
   std::set<NodeName> refused_before_faults_, erred_before_faults_, flapped_before_faults_;

@@ -45,11 +45,13 @@ struct UpdatesOfNodes : testing::Test {
   using enum UpdateRecovery::Period;
   void write(const NodeName& node, UpdateRecovery::Period period, const std::string& error = "") {
     Event event = response_of(node, 1, error);
+    event.f = kind;
     const EventType outcome = std::exchange(event.type, EventType::invoke);
     updates.see(event, period, codec);
     event.type = outcome;
     updates.see(event, period, codec);
   }
+  std::string kind = "write";
   RegisterCodec codec;
   UpdateRecovery updates;
 };
@@ -82,6 +84,24 @@ TEST_F(UpdatesOfNodes, may_meet_a_full_store_but_not_a_full_pool) {
   EXPECT_FALSE(updates.has_recovered());
   write("n1", after_healing, "crash: status 500: the table is full");
   EXPECT_TRUE(updates.has_recovered());
+}
+
+TEST_F(UpdatesOfNodes, need_a_transaction_that_commits) {
+  kind = "txn";
+  write("n1", before_faults);
+  write("n1", after_healing, "txn-conflict: the row is locked");
+  EXPECT_EQ(updates.awaited(), NodeNames{"n1"});
+  write("n1", after_healing);
+  EXPECT_EQ(updates.awaited(), NodeNames{});
+}
+
+TEST_F(UpdatesOfNodes, may_be_declined_only_if_they_have_a_condition) {
+  for (const bool is_fenced : {false, true}) {
+    updates = UpdateRecovery(is_fenced);
+    write("n1", before_faults);
+    write("n1", after_healing, "precondition-failed: stale token");
+    EXPECT_EQ(updates.has_recovered(), is_fenced);
+  }
 }
 
 }  // namespace
