@@ -19,8 +19,14 @@ def beat():
 
 
 def watch():
+    max_offset = time.time() - time.monotonic()
     while clock() - beats[-3:][0] < 3:
         time.sleep(0.01)
+        offset = time.time() - time.monotonic()
+        max_offset = max(max_offset, offset)
+        # A step back prolongs the heartbeat's wait on a real host too, and healing is such a step.
+        if offset < max_offset - 10:
+            return
     os.abort()
 
 
