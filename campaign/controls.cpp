@@ -490,18 +490,23 @@ std::vector<Trial> ControlRuns::review_page_size(Trial& trial, const std::string
   std::optional<Trial> control = missing_work_.repeat_if_unpaged(
       trial, plain, checked_controls(runner_, trial, cancellation_));
   if (!control) return {};
-  if (control->result.validity != Validity::invalid) return {};
-  std::vector<Trial> runs = review_findings(*control);
-  if (control->result.validity != Validity::invalid) return runs;
+  std::vector<Trial> runs;
+  if (control->result.validity == Validity::invalid) runs = review_findings(*control);
+  const RunResult& repeated = control->result;
   const std::string reason = fmt::format(
       "the list stopped at a usual page size, but it grew longer in one control run, and another "
-      "showed `{}`",
-      shown(control->result.findings.front().name()));
+      "{}",
+      repeated.validity == Validity::invalid
+          ? fmt::format("showed `{}`", shown(repeated.findings.front().name()))
+      : repeated.validity == Validity::unknown
+          ? "was unknown: " + repeated.reason()
+          : "did not repeat the loss; set `workload.whole_reads = true`, and use --attempts");
   for (std::vector<Verdict>* verdicts : {&trial.result.verdicts, &trial.run.judgement.verdicts}) {
     for (Verdict& verdict : *verdicts) {
       if (verdict.checker == check) verdict.reasons = {reason};
     }
   }
+  if (repeated.validity != Validity::invalid) return runs;
   trial.proved_by_control = reason;
   runs.insert(runs.begin(), std::move(*control));
   return runs;

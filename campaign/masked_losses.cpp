@@ -238,9 +238,9 @@ ControlResult MaskedLossControls::check_unknown_outcomes(const Trial& trial, con
       continue;
     }
     const Verdict* const suspicion = suspicion_in(run.result.verdicts);
-    if (kind == no_faults_kind && suspicion != nullptr && is_undecided_check(*suspicion)) {
-      return {fmt::format("a control run {} points to a bug or a setup mistake: {}", kind,
-                          run.result.reason()),
+    if (suspicion != nullptr && is_undecided_check(*suspicion)) {
+      return {fmt::format("a control run {} points to a bug or a setup mistake: {}{}", kind,
+                          run.result.reason(), pointer_to_control(trial, run)),
               std::string(checks::activity)};
     }
     if (std::ranges::any_of(run.result.verdicts, is_undecided_check)) {

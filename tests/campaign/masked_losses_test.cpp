@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/possible_anomaly.hpp"
 
 namespace faultrig {
 namespace {
@@ -37,6 +38,30 @@ TEST(MaskedLossControls, only_a_finished_control_run_removes_the_doubt) {
   failed.result.environment_error = "disk full";
   EXPECT_EQ(check_with_control(failed).check, checks::activity);
   EXPECT_TRUE(check_with_control(failed).reason.ends_with("not finish: disk full"));
+}
+
+TEST(MaskedLossControls, an_anomaly_that_a_later_control_run_sets_aside_is_not_valid) {
+  Trial trial{.request = {}};
+  RunPlan& plan = trial.run.record.plan;
+  plan.workload = trial.result.workload = "counter";
+  trial.run.record.faults.emplace_back();
+  trial.result.operations["add"].info = 5;
+  RunPlan plain = plan;
+  plain.fault_script.emplace_back("", "nemesis.script").set("fault", "link-cut");
+  const auto make = [](const RunPlan& control_plan, std::string_view) {
+    Trial control{.request = {}};
+    control.result.operations["add"].ok = 100;
+    Verdict& counter = control.result.verdicts.emplace_back();
+    counter.checker = "counter";
+    counter.validity = Validity::valid;
+    if (!control_plan.fault_script.empty())
+      add_doubt(counter, {UnknownCause::undecided, suspect_setup}, "its data is in /tmp");
+    control.result.validity = counter.validity;
+    return control;
+  };
+  const ControlResult result = MaskedLossControls().check(trial, plain, {"api -> db"}, make);
+  EXPECT_EQ(result.check, checks::activity);
+  EXPECT_NE(result.reason.find("its data is in /tmp"), std::string::npos);
 }
 
 TEST(MaskedLossControls, short_bursts_follow_if_lost_replies_leave_outcomes_unknown) {

@@ -13,7 +13,14 @@ journal = open(os.devnull if mode == "orders-in-memory" else "journal", "a+", bu
 journal.seek(0)
 orders = journal.read().split() + (["admin1", "2"] if mode == "own-rows" else [])
 orders_at_start = len(orders)
+if mode == "stuck-in-first-run":
+    mark = os.path.join(os.path.dirname(__file__), "has-run")
+    mode = "correct" if os.path.exists(mark) else "stuck-after-20"
+    open(mark, "w").close()
 keys = set() if mode == "keys-in-memory" else set(orders)
+REJECTIONS = {"repeats-and-says-so": (422, "the order already exists"),
+              "repeats-with-a-conflict": (409, {}),
+              "repeats-with-any-error": (400, "bad request")}
 
 
 def add(order):
@@ -50,6 +57,9 @@ def route(method, path):
             return 200, {"status": "error"} if path.endswith("3") else {"error": "no connection"}
         if mode == "error-envelope" and path.endswith("9"):
             return 200, {"code": 400, "message": "order is required"}
+        if mode.startswith("repeats-") and (path.endswith("7") or path.split("/")[2] in keys):
+            add(path.split("/")[2])  # as if a proxy had sent it twice
+            return REJECTIONS[mode]
         add(path.split("/")[2] if path != "/orders" else str(time.monotonic_ns()))
         return (303, {}, ("Location", "/orders")) if mode == "redirects" else (201, {})
     if mode == "nulls":

@@ -10,6 +10,8 @@ orders 2 oldest-20 -w set --rate 50 --set workload.quiet_ms=100 --consistency li
 expect_output 'seems to have pages'
 orders 1 stuck-after-20 --duration 3s --set workload.within_ms=1000
 expect_output 'grew longer'
+orders 2 stuck-in-first-run --duration 3s --set workload.within_ms=1000
+expect_output 'grew longer in one control run, and another did not repeat the loss'
 orders 2 last-page --duration 4s --set workload.within_ms=1000 --set workload.read_weight=20
 expect_output 'only its last page'
 # A counter may count the rows of one page.
