@@ -1,11 +1,14 @@
 #include "experiment/judge.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/guarded_check.hpp"
 #include "checkers/invariants/transfers.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/check_recovery.hpp"
+#include "experiment/unclear_effects.hpp"
 #include "workloads/lua/scripted_checker.hpp"
 
 namespace faultrig {
@@ -65,10 +68,16 @@ CheckBudget budget_for_linearizability(const History& history,
 }  // namespace
 
 std::optional<History> with_declined_rows_allowed(const History& history, const RunRecord& record) {
-  if (record.declined_elements.empty()) return std::nullopt;
+  const RunPlan& plan = record.plan;
+  const std::string f = plan.workload == "queue" ? "enqueue" : "add";
+  std::set<Value> elements(record.declined_elements.begin(), record.declined_elements.end());
+  // The inputs of the other workloads do not identify a request.
+  constexpr std::string_view with_elements[] = {"exactly_once", "delivery", "set", "queue", "cart"};
+  if (plan.has_own_system() && strings::is_among(plan.workload, with_elements))
+    elements.merge(elements_declined_as_done(history.operations(), f));
+  if (elements.empty()) return std::nullopt;
   History allowed = history;
-  allowed.treat_failures_as_unknown(
-      "add", {record.declined_elements.begin(), record.declined_elements.end()});
+  allowed.treat_failures_as_unknown(f, elements);
   return allowed;
 }
 

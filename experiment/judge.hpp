@@ -27,7 +27,8 @@ Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>
                 const CheckBudget& budget, const RunRecord* record);
 
 // A list may keep a row for a request that was rejected, which is then no effect of that request.
-// Returns a history that allows for those rows, or nullopt if the run had none.
+// A request that was rejected as a duplicate has a row too. Returns a history that allows for those
+// rows, or nullopt if the run had none.
 std::optional<History> with_declined_rows_allowed(const History& history, const RunRecord& record);
 
 // Returns the names of all checkers that may give a verdict on a run of this workload: its own, and

@@ -135,7 +135,37 @@ void doubt_foreign_rows(const std::vector<const Operation*>& reads, const AddsBy
                                      : "as often as requests were repeated"));
 }
 
+// Whether the application has seen this attempt and decided on it.
+bool is_decided(const Operation* attempt) {
+  const std::string error = attempt->error.value_or("");
+  return !transport_failure_of(error) && !defers_request(error);
+}
+
 }  // namespace
+
+std::set<Value> elements_declined_as_done(std::span<const Operation> operations,
+                                          std::string_view f) {
+  constexpr int conflict = 409;
+  AddsByElement attempts;
+  for (const Operation& add : operations) {
+    if (add.f == f) attempts[add.input].push_back(&add);
+  }
+  std::set<std::string> conflicts_of_copies;
+  for (const auto& [element, adds] : attempts) {
+    if (adds.size() > 1 && adds[0]->outcome == Outcome::ok &&
+        http_status_in(adds[1]->error.value_or("")) == conflict) {
+      conflicts_of_copies.insert(form_of_response(*adds[1]));
+    }
+  }
+  std::set<Value> elements;
+  for (const auto& [element, adds] : attempts) {
+    const auto first = std::ranges::find_if(adds, is_decided);
+    if (first == adds.end() || (*first)->outcome != Outcome::fail) continue;
+    if (is_declined_as_done(**first) || conflicts_of_copies.contains(form_of_response(**first)))
+      elements.insert(element);
+  }
+  return elements;
+}
 
 void doubt_unclear_effects(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict) {

@@ -347,6 +347,27 @@ bool ignores_deletes(std::span<const Operation> operations) {
   return deletes >= min_reads;
 }
 
+// Whether several requests were accepted twice, and the last list shows each of them twice.
+bool repeats_every_copy(std::span<const Operation> operations) {
+  constexpr int min_copies = 3;
+  const auto last = std::find_if(operations.rbegin(), operations.rend(), [](const Operation& one) {
+    return one.f == "read" && one.output.is_list();
+  });
+  if (last == operations.rend()) return false;
+  const std::multiset<Value> rows(last->output.as_list().begin(), last->output.as_list().end());
+  std::set<Value> accepted;
+  int copies = 0;
+  for (const Operation& add : operations) {
+    if (add.f != "add" || add.outcome != Outcome::ok || add.completed_at > last->invoked_at ||
+        accepted.insert(add.input).second) {
+      continue;
+    }
+    if (rows.count(add.input) < 2) return false;
+    ++copies;
+  }
+  return copies >= min_copies;
+}
+
 }  // namespace
 
 bool shows_separate_nodes(std::span<const Operation> operations, std::string_view workload) {
@@ -439,6 +460,11 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
            "`client.cas` sends it in a field or header that the system does not know, or refusals "
            "look like "
            "successes. Over HTTP, name the field that shows success in `client.cas_answer`.";
+  }
+  if (verdict.checker == "exactly-once" && repeats_every_copy(report.operations)) {
+    return "A copy of an accepted request was not recognized, and neither was any other. Either "
+           "the system does not look for copies, or it expects an idempotency key that the "
+           "requests lack; `client.add_headers` can send one.";
   }
   const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
   if (verdict.checker == "counter" && broken != nullptr && !broken->findings.empty()) {
