@@ -14,6 +14,7 @@
 #include "experiment/suspicion.hpp"
 #include "harness/crash/crash.hpp"
 #include "harness/run/service.hpp"
+#include "reports/story/application_story.hpp"
 #include "reports/words.hpp"
 #include "runner/balance_jumps.hpp"
 #include "runner/composite_ids.hpp"
@@ -222,6 +223,18 @@ void note_watch_of_queue(JudgedRun& run) {
                   seconds(watched)));
 }
 
+// `exactly_once` has this figure in its verdict.
+void note_watch_of_application(JudgedRun& run) {
+  RunRecord& record = run.record;
+  constexpr std::string_view workloads[] = {"set", "counter", "bank"};
+  if (!strings::is_among(record.plan.workload, workloads) || !is_application(record) ||
+      record.faults.empty() || !record.healed || !record.final_reads) {
+    return;
+  }
+  record.hints.push_back(fmt::format("watched for late duplicates for {} after healing",
+                                     seconds(record.final_reads->begun - *record.healed)));
+}
+
 // Whether the node has tried to reach its peers, and never has.
 bool is_cut_off(const RunRecord& record, const std::string& node, const std::string& error) {
   if (!record.links || record.nodes.size() < 2 || !record.links->is_isolated(node)) return false;
@@ -339,6 +352,7 @@ void warn_of_blind_spots(JudgedRun& run) {
   if (run.judgement.validity != Validity::valid) return;
   warn_of_idle_nodes(run);
   note_watch_of_queue(run);
+  note_watch_of_application(run);
   if (has_registers) {
     doubt_errors_of_missing_keys(run);
     return doubt_unreadable_values(run);

@@ -61,7 +61,8 @@ bool has_to_settle(const FinalPhase& phase, const GeneratorContext& context);
 // result has changed for RunFacts::unrest. Nodes that disagree get the run's `divergence_timeout`,
 // unless the phase has a `max_lag` without `waits_for_agreement`. The wait is limited to the
 // phase's timeout for a silent node, and to three times that for results that keep changing. A node
-// that has not answered by then gets no final read, because it may only just have recovered. Cost:
+// that has not answered by then gets no final read, because it may only just have recovered. After
+// faults in a system with workers, it polls for at least `max_lag`, to see late duplicates. Cost:
 // O(nodes) for each offer.
 GeneratorPtr settle_before(std::shared_ptr<const FinalPhase> phase,
                            const GeneratorContext& context);

@@ -63,6 +63,9 @@ class Settling final : public Generator {
                                 : context.facts->divergence_timeout),
         earliest_(context.now + phase_->quiet),
         last_news_(context.now) {
+    // A fault may have interrupted a job, which runs again when its lease has expired.
+    if (context.facts->has_workers && context.facts->faults_started > 0)
+      watch_until_ = context.now + max_lag_;
     // What shows at the first look that nothing is missing need not be looked at before.
     const Time first = phase_->nothing_is_missing ? earliest_ : context.now;
     const Workers workers = context.all.clients();
@@ -181,8 +184,10 @@ class Settling final : public Generator {
            phase_->nothing_is_missing(last_answers());
   }
 
+  Time rests_at() const { return std::max(watch_until_, converges_at()); }
+
   // When the nodes are, or have to pass for being, at rest, if nothing else happens.
-  Time rests_at() const {
+  Time converges_at() const {
     const Time latest = earliest_ + std::max(phase_->patience, phase_->max_lag) * max_timeouts;
     if (nothing_is_missing_) return earliest_;
     if (has_diverged_) {
@@ -212,8 +217,9 @@ class Settling final : public Generator {
   Duration unrest_;
   Duration max_lag_;  // the phase's, unless the host is overloaded
   Duration divergence_timeout_;
-  Time earliest_;   // for the last word
-  Time last_news_;  // when a node said something new
+  Time earliest_;       // for the last word
+  Time last_news_;      // when a node said something new
+  Time watch_until_{};  // for late duplicates
   bool nothing_is_missing_ = false, is_behind_ = false, has_diverged_ = false;
   std::vector<Asker> askers_;
   GeneratorPtr last_word_;  // nullptr until the nodes are at rest

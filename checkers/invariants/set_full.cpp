@@ -271,9 +271,10 @@ class OneSet {
     findings_.add("duplicated", object_.key, [&] {
       const std::int32_t place = origins_[number].doubled_in;
       Operation read = shown(place, number);
-      std::string words =
-          fmt::format("a read of {} shows element {} {} times", who_answered(read),
-                      numbers_.element(number).to_string(), read.output.as_list().size());
+      const std::size_t copies = read.output.as_list().size();
+      std::string words = fmt::format("a read of {} shows element {} {}", who_answered(read),
+                                      numbers_.element(number).to_string(),
+                                      copies == 2 ? "twice" : fmt::format("{} times", copies));
       std::vector<Operation> operations = story_of(number);
       operations.push_back(std::move(read));
       return Told(std::move(words), std::move(operations));
