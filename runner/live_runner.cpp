@@ -58,6 +58,7 @@
 #include "runner/transcript_writer.hpp"
 #include "runner/unlinked_nodes.hpp"
 #include "runner/unread_count.hpp"
+#include "runner/unused_dependencies.hpp"
 #include "runner/wrong_addresses.hpp"
 #include "workloads/application_replies.hpp"
 
@@ -201,7 +202,10 @@ class LiveRunner final : public InProcessRunner {
       doubt_unread_count(run);
       doubt_list_mistakes(run);
     }
-    if (has_user_setup(plan, experiment.manifest)) doubt_wrong_addresses(run, experiment.manifest);
+    if (has_user_setup(plan, experiment.manifest)) {
+      doubt_wrong_addresses(run, experiment.manifest);
+      doubt_unused_dependencies(run, experiment.manifest);
+    }
     warn_of_unlinked_nodes(run, experiment.manifest);
     warn_of_missing_dependencies(run, experiment.manifest);
     warn_of_unstarted_services(run, experiment.manifest);
