@@ -261,7 +261,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   doubt_backlog_without_work(run.record, run.judgement);
   doubt_invariants_that_never_held(run.record, run.judgement);
   doubt_failed_membership_command(run.record, run.judgement);
-  doubt_run_with_misplaced_data(run.record, run.judgement);
+  doubt_run_with_misplaced_data(run, workload);
   check_goals(run);
   if (const ScriptedJudge* const scripted = scripted_judge_of(workload.checkers)) {
     run.figures = scripted->figures();

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/guarded_check.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
@@ -116,6 +117,31 @@ bool had_fault(const RunRecord& record, const char* family, std::size_t min_node
   });
 }
 
+// Whether the history has no linearization even up to the first fault that may have stopped a node.
+bool is_wrong_before_restart(const JudgedRun& run, const Workload& workload) {
+  constexpr std::string_view harmless[] = {"partition", "packet", "link", "pause", "clock"};
+  const auto restart = std::ranges::find_if(run.record.faults, [&](const FaultRecord& fault) {
+    return !strings::is_among(fault.family, harmless);
+  });
+  const auto checker = std::ranges::find(workload.checkers, "linearizable", &Checker::name);
+  const auto has_exited = [](const NodeRecord& node) { return !node.deaths.empty(); };
+  if (restart == run.record.faults.end() || checker == workload.checkers.end() ||
+      run.record.dropped || std::ranges::any_of(run.record.nodes, has_exited)) {
+    return false;
+  }
+  std::vector<Operation> earlier;
+  for (const Operation& one : run.history.operations()) {
+    if (one.invoke_time >= restart->started) break;
+    Operation& copy = earlier.emplace_back(one);
+    if (one.outcome != Outcome::ok || one.complete_time < restart->started) continue;
+    copy.outcome = Outcome::info;
+    copy.completed_at = Operation::never;
+    copy.output = Value();
+  }
+  return guarded_check(**checker, history_of(earlier), budget_of(run.record.plan)).validity ==
+         Validity::invalid;
+}
+
 }  // namespace
 
 void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest,
@@ -174,7 +200,9 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
   }
 }
 
-void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement) {
+void doubt_run_with_misplaced_data(JudgedRun& run, const Workload& workload) {
+  const RunRecord& record = run.record;
+  Judgement& judgement = run.judgement;
   if (!record.has_empty_data && record.shared_file.empty() && record.discarded_file.empty()) return;
   const bool had_restart = had_fault(record, "kill", 1) || had_fault(record, "power", 1);
   const bool is_invalid = judgement.validity == Validity::invalid;
@@ -184,7 +212,8 @@ void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement
         "this run and another one at the same time seem to have used {}; keep the system's data in "
         "{{data}}, which each run has for itself",
         shown(record.shared_file));
-  } else if (is_invalid && had_restart && !record.discarded_file.empty()) {
+  } else if (is_invalid && had_restart && !record.discarded_file.empty() &&
+             !is_wrong_before_restart(run, workload)) {
     why = fmt::format(
         "the system seems to keep its data in {}, whose folder is emptied at every start; "
         "give it {{data}} as its folder",

@@ -3,7 +3,7 @@
 // (shared_data.hpp). The verdict is then unknown.
 #pragma once
 
-#include "experiment/judge.hpp"
+#include "experiment/checked_run.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/run_record.hpp"
 #include "harness/store.hpp"
@@ -17,6 +17,6 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
                          RunRecord& record);
 
 // Makes the verdict unknown if the record shows that data outside {data} may explain the result.
-void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement);
+void doubt_run_with_misplaced_data(JudgedRun& run, const Workload& workload);
 
 }  // namespace faultrig

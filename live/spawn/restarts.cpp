@@ -26,12 +26,12 @@ bool append_text(const Descriptor& file, const std::string& text) {
 }
 
 // Runtimes unpack libraries and keep caches in /tmp, and programs put their logs and locks there.
-// Processes share memory through /dev/shm.
-bool looks_like_data(const std::string& path) {
+// Processes share memory through /dev/shm. A runtime's hidden files and caches date from its start.
+bool looks_like_data(const std::string& path, bool is_from_start) {
   const auto has = [&](std::string_view part) { return path.find(part) != std::string::npos; };
   const bool is_database = path.ends_with(".db") || has(".sqlite");
-  if (has("hsperfdata") || (has("-cache") && !is_database) || has("__pycache__") || has("/tmp/."))
-    return false;
+  if (has("hsperfdata") || has("compile-cache") || has("__pycache__")) return false;
+  if (is_from_start && ((has("-cache") && !is_database) || has("/tmp/."))) return false;
   if (has("/shm/sem.") || has("/shm/psm_") || has("/shm/PostgreSQL.")) return false;
   if (path.ends_with(".log"))
     return has("wal") || has("journal") || has("data") || !is_server_output(path);
@@ -40,7 +40,7 @@ bool looks_like_data(const std::string& path) {
 }
 
 // Empty if there is none.
-std::string find_data_in(const char* folder) {
+std::string find_data_in(const char* folder, std::chrono::system_clock::time_point started) {
   struct stat top {};
   if (::stat(folder, &top) != 0) return "";
   std::error_code error;
@@ -51,8 +51,10 @@ std::string find_data_in(const char* folder) {
     // What the node shares with the host is on another file system.
     if (::lstat(path.c_str(), &about) != 0 || about.st_dev != top.st_dev) {
       entry.disable_recursion_pending();
-    } else if (S_ISREG(about.st_mode) && about.st_size > 0 && looks_like_data(path)) {
-      return path;
+    } else if (S_ISREG(about.st_mode) && about.st_size > 0) {
+      const auto written = std::chrono::system_clock::from_time_t(about.st_mtim.tv_sec) +
+                           std::chrono::nanoseconds(about.st_mtim.tv_nsec);
+      if (looks_like_data(path, written < started + std::chrono::seconds(1))) return path;
     }
     entry.increment(error);
   }
@@ -82,7 +84,7 @@ void RestartNotes::skip_earlier_pids() const {
 void RestartNotes::note_temporary_data() const {
   if (!node_folder_.is_open()) return;
   for (const char* folder : {"/tmp", "/dev/shm", "/run"}) {
-    const std::string path = find_data_in(folder);
+    const std::string path = find_data_in(folder, started_);
     if (path.empty()) continue;
     const int flags = O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC;
     append_text(Descriptor(::openat(node_folder_.get(), discarded_file_note, flags, 0644)), path);

@@ -4,6 +4,7 @@
 // file would find itself. A new /tmp loses whatever the node kept there.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 
 #include "live/switch/descriptor.hpp"
@@ -26,6 +27,7 @@ class RestartNotes {
  private:
   Descriptor node_folder_;
   long earlier_starts_ = 0;
+  std::chrono::system_clock::time_point started_ = std::chrono::system_clock::now();
 };
 
 }  // namespace faultrig::live

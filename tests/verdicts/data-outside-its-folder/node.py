@@ -13,7 +13,8 @@ for name in ("store.pid", "store.conf", "server.log"):
     open(f"{sys.argv[1]}/{name}", "w").close()
 with open(f"{sys.argv[1]}/store.log", "a") as log:
     log.write("[2027-01-05 04:24:34] INFO  listening on port 8080\n")
-folders = {"tmp": "/tmp", "shm": "/dev/shm", "var": "/var/tmp", "tmp-database": "/tmp"}
+folders = {"tmp": "/tmp", "shm": "/dev/shm", "var": "/var/tmp", "tmp-database": "/tmp",
+           "hidden": "/tmp/.kv", "cache": "/tmp/kv-cache"}
 register_store.data = folders.get(sys.argv[2], "/tmp") + "/store"
 os.makedirs(register_store.data, exist_ok=True)
 if sys.argv[2] == "settings":
@@ -26,4 +27,4 @@ if sys.argv[2] == "tmp-database":
         with open(f"{sys.argv[1]}/{name}", "a") as log:
             log.write("started\n")
     os.symlink("/dev/shm/kv.db", register_store.data + "/log")
-register_store.serve()
+register_store.serve(wrong_reads=sys.argv[2] == "wrong-from-the-start")

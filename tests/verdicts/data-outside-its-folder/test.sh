@@ -5,6 +5,14 @@ expect_exit 2 faultrig run --plan plan.toml --set target.mode=tmp
 expect_output 'seems to keep its data in /tmp/store/log'
 expect_exit 2 faultrig run --plan plan.toml --set target.mode=shm
 expect_output 'seems to keep its data in /dev/shm/store/log'
+# A hidden folder or a cache is data if it is still being written.
+sed s/800/2000/ plan.toml >later.toml
+for mode in hidden cache; do
+  expect_exit 2 faultrig run --plan later.toml --set target.mode=$mode --duration 2500ms
+  expect_output 'seems to keep its data in /tmp/'
+done
+# A kill does not explain what went wrong before it.
+expect_exit 1 faultrig run --plan plan.toml --set target.mode=wrong-from-the-start --duration 1500ms
 # Beside a database file, a log of any name is only the server's output.
 expect_exit 2 faultrig run --plan plan.toml --set target.mode=tmp-database
 expect_output 'seems to keep its data in /dev/shm/kv.db'
