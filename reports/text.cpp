@@ -257,7 +257,12 @@ std::vector<std::string> frequent_errors(std::span<const Operation> operations) 
     if (operation.outcome == Outcome::ok || !operation.error) continue;
     const std::string error(error_for_users(*operation.error));
     const std::string text = shown(error, longest_error);
-    const std::string plain = shown(without_numbers(error), longest_error);
+    // A status is the kind of the error, unlike the numbers that follow it.
+    const std::string status = fmt::format("status {}", http_status_in(*operation.error));
+    const std::size_t kept =
+        error.find(status) == error.npos ? 0 : error.find(status) + status.size();
+    const std::string plain =
+        shown(error.substr(0, kept) + without_numbers(error.substr(kept)), longest_error);
     Group& group = groups[plain];
     if (++group.count == 1) group.text = text;
     if (group.text != text) group.text = plain;

@@ -179,6 +179,9 @@ std::string general_advice(const std::string& error, const std::string& operatio
     return "Have `client.read` and `client.answer` return the column or field that holds "
            "{element}.";
   }
+  if (says("expected field") && says(R"("error":")") && !says(R"("error":"")")) {
+    return "The response reports an error instead, so check the request.";
+  }
   if (says("expected field") && !says("malformed")) {
     return fmt::format("Set `client.{}_answer` to the field that holds the value.", operation);
   }

@@ -2,6 +2,7 @@
 
 #include <iterator>
 #include <map>
+#include <ranges>
 
 namespace faultrig {
 namespace {
@@ -43,9 +44,9 @@ std::optional<CounterDrift> find_counter_drift(std::span<const Operation> operat
     if (add.outcome == Outcome::ok) by_end[add.completed_at] = amount;
   }
   const AddsByEvent started(by_start), acknowledged(by_end);
-  CounterDrift drift;
-  for (const Operation& read : operations) {
-    if (read.invoked_at > wrong_read.invoked_at) break;
+  const Operation* next_wrong = nullptr;
+  for (const Operation& read : operations | std::views::reverse) {
+    if (read.invoked_at > wrong_read.invoked_at) continue;
     if (read.f != "read" || read.outcome != Outcome::ok || read.key != wrong_read.key ||
         read.node != wrong_read.node || !read.output.is_integer()) {
       continue;
@@ -53,15 +54,16 @@ std::optional<CounterDrift> find_counter_drift(std::span<const Operation> operat
     const AddSums certain = acknowledged.before(read.invoked_at);
     const AddSums possible = started.before(read.completed_at);
     const auto value = static_cast<double>(read.output.as_integer());
-    if (certain.positive + possible.negative <= value &&
-        value <= certain.negative + possible.positive) {
-      drift = {&read};
-    } else if (drift.first_wrong == nullptr) {
-      drift.first_wrong = &read;
+    if (value < certain.positive + possible.negative ||
+        value > certain.negative + possible.positive) {
+      next_wrong = &read;
+    } else if (next_wrong == nullptr) {
+      return std::nullopt;
+    } else if (read.completed_at < next_wrong->invoked_at) {
+      return CounterDrift{&read, next_wrong};
     }
   }
-  if (drift.last_right == nullptr || drift.first_wrong == nullptr) return std::nullopt;
-  return drift;
+  return std::nullopt;
 }
 
 std::optional<CounterDrift> find_counter_fall(std::span<const Operation> operations,

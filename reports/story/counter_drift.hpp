@@ -15,7 +15,8 @@ struct CounterDrift {
 };
 
 // Looks at the reads on the node and key of `wrong_read`, up to that one. A read is right if it is
-// within the bounds of a linearizable counter that starts at 0. Returns nullopt if none is.
+// within the bounds of a linearizable counter that starts at 0. It is skipped if a wrong read
+// began before it ended, since a slow read has wide bounds. Returns nullopt if no read is right.
 std::optional<CounterDrift> find_counter_drift(std::span<const Operation> operations,
                                                const Operation& wrong_read);
 

@@ -54,9 +54,16 @@ TEST(CounterDriftProperty, agrees_with_checking_each_read_on_its_own) {
     for (const Operation& one : operations) {
       if (one.f == "read" && one.outcome == Outcome::ok && one.node == "n1") reads.push_back(&one);
     }
-    const auto right = std::find_if(reads.rbegin(), reads.rend(), [&](const Operation* read) {
+    const auto is_right = [&](const Operation* read) {
       return is_within_counter_bounds(*read, operations);
+    };
+    std::erase_if(reads, [&, all = reads](const Operation* slow) {
+      return is_right(slow) && std::ranges::any_of(all, [&](const Operation* other) {
+               return !is_right(other) && slow->invoked_at < other->invoked_at &&
+                      other->invoked_at < slow->completed_at;
+             });
     });
+    const auto right = std::find_if(reads.rbegin(), reads.rend(), is_right);
     const std::optional<CounterDrift> drift = find_counter_drift(operations, operations.back());
     ASSERT_EQ(drift.has_value(), right != reads.rend());
     if (!drift) continue;
