@@ -56,6 +56,23 @@ bool stopped_at_outage(const History& history, const std::vector<const Operation
   return later >= min_later && std::ssize(missing) - later <= max_interrupted;
 }
 
+// Whether the read has the oldest and the newest requests. No full page in order of time has both.
+bool shows_both_ends(const History& history, const Operation& read) {
+  constexpr std::ptrdiff_t newest = 3;
+  std::vector<Value> due;  // in the order in which they were first sent
+  std::set<Value> sent;
+  for (const Operation& add : history.operations()) {
+    if (add.f == "add" && sent.insert(add.input).second && add.outcome == Outcome::ok &&
+        add.completed_at < read.invoked_at) {
+      due.push_back(add.input);
+    }
+  }
+  const std::set<Value> shown(read.output.as_list().begin(), read.output.as_list().end());
+  const auto is_shown = [&](const Value& element) { return shown.contains(element); };
+  return std::ssize(due) > newest && is_shown(due.front()) &&
+         std::all_of(due.end() - newest, due.end(), is_shown);
+}
+
 enum class ListShape {
   uncapped,  // some read was longer than the last, or the list shrank
   sliding,   // new elements have pushed old ones out at that length
@@ -158,9 +175,9 @@ std::string why_list_seems_capped(const History& history, const Operation& last_
   const std::vector<const Operation*> missing = adds_missing_from(history, last_read);
   const std::size_t length = last_read.output.as_list().size();
   const ListShape shape = missing.empty() ? ListShape::uncapped : shape_of_list(history, last_read);
-  const bool has_stopped_at_page_size = shape == ListShape::fixed && !is_growing &&
-                                        is_common_page_size(length) &&
-                                        !stopped_at_outage(history, missing);
+  const bool has_stopped_at_page_size =
+      shape == ListShape::fixed && !is_growing && is_common_page_size(length) &&
+      !stopped_at_outage(history, missing) && !shows_both_ends(history, last_read);
   const bool is_window =
       shape == ListShape::uncapped && !missing.empty() && is_window_of_newest(history);
   if (shape != ListShape::sliding && !has_stopped_at_page_size && !is_window) return "";

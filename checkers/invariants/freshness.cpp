@@ -26,6 +26,8 @@ class WritesOfKey {
       std::int64_t& first = first_read_.try_emplace(read->output, read->completed_at).first->second;
       first = std::min(first, read->completed_at);
     }
+    unwritten_ = std::ranges::count_if(first_read_,
+                                       [&](const auto& read) { return !was_written(read.first); });
     soonest_from_ = acknowledged_;
     for (std::size_t i = soonest_from_.size(); i-- > 1;) {
       if (soonest_from_[i]->completed_at < soonest_from_[i - 1]->completed_at) {
@@ -35,6 +37,10 @@ class WritesOfKey {
   }
 
   bool has_repeats() const { return has_repeats_; }
+  bool was_written(const Value& value) const { return by_value_.contains(value); }
+  // Whether a value that nobody wrote to this key may be its initial one. A key that was read as
+  // missing had none. A cache and its database may each begin with their own, but not with a third.
+  bool may_have_initial_value() const { return !first_read_.contains(Value()) && unwritten_ < 3; }
   // The write whose value the read returned; nullptr for the initial value. A later write may
   // happen to have that value too.
   const Operation* source_of(const Operation& read) const {
@@ -66,6 +72,7 @@ class WritesOfKey {
   std::map<Value, std::int64_t> first_read_;    // when a read first returned the value
   std::vector<const Operation*> acknowledged_;  // in order of invocation
   std::vector<const Operation*> soonest_from_;  // the first to complete from each of these on
+  std::ptrdiff_t unwritten_ = 0;  // the distinct values that were read, but not written
   bool has_repeats_ = false;
 };
 
@@ -105,6 +112,10 @@ class FreshnessChecker final : public Checker {
     std::size_t tested = 0;
     ReadValues values;
     Duration worst{};
+    std::map<Value, const Operation*> writes_of_all_keys;
+    for (const Operation& write : history.operations()) {
+      if (write.f == "write") writes_of_all_keys.emplace(write.input, &write);
+    }
     for (const ObjectOperations& object : objects_of(history)) {
       const WritesOfKey writes(object);
       if (writes.has_repeats()) {
@@ -120,6 +131,12 @@ class FreshnessChecker final : public Checker {
         values.add(*read, source != nullptr);
         if (first_replacement == nullptr && !read->output.is_nil()) {
           first_replacement = writes.replacement_of(source);
+        }
+        const auto other = writes_of_all_keys.find(read->output);
+        if (other != writes_of_all_keys.end() && other->second->invoked_at < read->completed_at &&
+            !writes.was_written(read->output) && !writes.may_have_initial_value()) {
+          report_other_key(*other->second, *read, findings);
+          continue;
         }
         worst = std::max(worst, check_read(*read, writes, findings));
       }
@@ -143,6 +160,14 @@ class FreshnessChecker final : public Checker {
   static Duration age_at(const Operation& read, const Operation* replacement) {
     if (replacement == nullptr || replacement->completed_at > read.invoked_at) return {};
     return read.invoke_time - replacement->complete_time.value_or(read.invoke_time);
+  }
+
+  static void report_other_key(const Operation& write, const Operation& read,
+                               PropertyFindings& findings) {
+    findings.add("unexpected", read.key, [&] {
+      return Told{fmt::format("a read returned another key's value ({})", read.output.to_string()),
+                  {write, read}};
+    });
   }
 
   // Returns for how long the value had been out of date.

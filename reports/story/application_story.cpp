@@ -464,9 +464,10 @@ void explain_for_application(const Report& report, const Verdict& verdict, Chapt
     const bool has_no_write = finding->property == "stale" && finding->operations.size() == 2;
     if (has_no_write && !finding->operations.back().output.is_nil()) {
       chapter.suggestions.emplace_back(
-          "No client wrote that value. It is the key's initial one, or a default after an error.");
+          "No client wrote that value to this key. It is its initial one, or a default after an "
+          "error.");
     }
-    if (!record.plan.workload_options.has("max_stale_ms")) {
+    if (finding->property == "stale" && !record.plan.workload_options.has("max_stale_ms")) {
       chapter.suggestions.emplace_back(
           "The limit is the default. If this cache may be stale for longer, state that in "
           "`workload.max_stale_ms`.");

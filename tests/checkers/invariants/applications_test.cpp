@@ -10,6 +10,7 @@ struct ApplicationStep {
   const char* f;
   Value input, output = {};
   EventType end = EventType::ok;
+  std::optional<Value> key = {};
 };
 
 // The first violated property, or else the validity.
@@ -18,8 +19,9 @@ std::string application_verdict(const Checker& checker, const std::vector<Applic
   std::int64_t index = 0;
   for (const ApplicationStep& step : steps) {
     const Time time = std::chrono::seconds(step.second);
-    history.add({index, time, index, EventType::invoke, step.f, {}, step.input, {}, "api"}, 1);
-    history.add({index + 1, time, index, step.end, step.f, {}, step.output, {}, "api"}, 2);
+    history.add({index, time, index, EventType::invoke, step.f, step.key, step.input, {}, "api"},
+                1);
+    history.add({index + 1, time, index, step.end, step.f, step.key, step.output, {}, "api"}, 2);
     index += 2;
   }
   const Verdict verdict = checker.check(history.finish(), {});
@@ -130,6 +132,22 @@ TEST(ExactlyOnce, a_list_of_a_usual_size_is_a_page_unless_it_stopped_at_an_outag
   };
   EXPECT_EQ(verdict(1), "unknown");
   EXPECT_EQ(verdict(8), "stalled");
+}
+
+TEST(ExactlyOnce, a_list_of_a_usual_size_is_no_page_if_it_has_both_ends) {
+  const auto verdict_without = [](int missing) {
+    std::vector<ApplicationStep> steps;
+    Value::List shown;
+    for (int element = 1; element <= 21; ++element) {
+      steps.push_back({0, "add", element});
+      if (element != missing) shown.emplace_back(element);
+    }
+    steps.push_back({10, "read", "final", shown});
+    return application_verdict(*make_exactly_once_checker({true, Duration()}), steps);
+  };
+  EXPECT_EQ(verdict_without(1), "unknown");
+  EXPECT_EQ(verdict_without(12), "lost");
+  EXPECT_EQ(verdict_without(20), "unknown");
 }
 
 TEST(ExactlyOnce, a_backlog_that_is_passing_a_page_size_at_the_deadline_is_late) {
@@ -246,6 +264,20 @@ TEST(Freshness, a_write_has_taken_effect_once_its_value_was_read) {
                                  {5, "write", 2},
                                  {8, "read", {}, 1}}),
             "stale");
+}
+
+TEST(Freshness, a_key_that_was_missing_cannot_have_the_value_of_another) {
+  const auto verdict = [](const Value& first) {
+    return application_verdict(*make_freshness_checker(std::chrono::seconds(2)),
+                               {{0, "read", {}, first, EventType::ok, Value("b")},
+                                {0, "write", 1, {}, EventType::ok, Value("a")},
+                                {1, "read", {}, 1, EventType::ok, Value("a")},
+                                {2, "read", {}, 1, EventType::ok, Value("b")},
+                                {3, "write", 2, {}, EventType::ok, Value("a")},
+                                {9, "read", {}, 2, EventType::ok, Value("a")}});
+  };
+  EXPECT_EQ(verdict(Value()), "unexpected");
+  EXPECT_EQ(verdict(1), "valid");
 }
 
 TEST(Freshness, an_initial_value_may_equal_a_later_write) {
