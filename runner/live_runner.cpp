@@ -58,6 +58,7 @@
 #include "runner/transcript_writer.hpp"
 #include "runner/unlinked_nodes.hpp"
 #include "runner/unread_count.hpp"
+#include "runner/untested_parts.hpp"
 #include "runner/unused_dependencies.hpp"
 #include "runner/wrong_addresses.hpp"
 #include "workloads/application_replies.hpp"
@@ -224,6 +225,7 @@ class LiveRunner final : public InProcessRunner {
     }
     add_planted_bug_hint(run, experiment_.manifest);
     add_untried_faults_hint(run);
+    note_untested_parts(run, experiment.manifest, *clients);
     return run;
   }
 

@@ -176,8 +176,8 @@ void choose_asked_services(const TomlTable& root, TargetManifest& manifest) {
         root.options.has("ask") ? root.options.place("ask") : manifest.services.front().place;
     throw place.error(
         "the manifest does not say which service the clients should use",
-        fmt::format("give that service a `port`, and write ask = [\"NAME\"] above the first table, "
-                    "with one of {}",
+        fmt::format("write ask = [\"NAME\"] above the first table, with one of {}; that service "
+                    "needs a `port`",
                     fmt::join(service_names(manifest), ", ")));
   }
   for (const std::string& name : asked) {

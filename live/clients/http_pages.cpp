@@ -82,6 +82,13 @@ Value::List without_repeated_rows(const std::vector<Value::List>& pages, const V
   return elements;
 }
 
+// Whether the rows that end one page also begin the next.
+bool overlaps(const Value::List& page, const Value::List& next) {
+  const auto start = std::ranges::find(page, next.front());
+  return start != page.end() && page.end() - start <= std::ssize(next) &&
+         std::equal(start, page.end(), next.begin());
+}
+
 }  // namespace
 
 std::string next_page_of(const HttpResponse& answer, const std::string& target) {
@@ -132,8 +139,14 @@ Value::List PageJoiner::join(std::vector<Value::List> pages, std::uint64_t versi
   if (pages.size() > 1 && std::ranges::adjacent_find(pages, lacks_overlap) == pages.end()) {
     for (Value::List& page : std::span(pages).subspan(1)) page.erase(page.begin());
   }
-  if (pages != previous_) ++version_;
-  const bool is_stable = version_ == version_at_start;
+  if (pages != previous_) {
+    ++version_;
+    if (!previous_.empty() && !pages.empty())
+      (pages.front() == previous_.front() ? has_grown_at_end_ : has_shifted_) = true;
+  }
+  const bool may_be_cached = (has_shifted_ || !has_grown_at_end_) &&
+                             std::ranges::adjacent_find(pages, overlaps) != pages.end();
+  const bool is_stable = version_ == version_at_start && !may_be_cached;
   elements.clear();
   std::set<Value> on_earlier_pages;
   for (const Value::List& page : pages) {

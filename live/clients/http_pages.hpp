@@ -24,7 +24,8 @@ Value::List row_ids_in(const std::string& body, const std::string& path);
 // One row may appear on two pages: a row that is inserted between two requests shifts the others,
 // and a cursor may include the row that it names. IDs tell such a repeat from a duplicate. Without
 // them, it counts only if a read that had ended before had exactly the same pages, and not every
-// page begins with the last element of the one before.
+// page begins with the last element of the one before. Pages that are cached one by one look stable
+// while they overlap, so an overlap counts only in a list that has only ever grown at its end.
 class PageJoiner {
  public:
   // Returns the version of the pages remembered from earlier reads. Call it before requesting the
@@ -48,6 +49,8 @@ class PageJoiner {
   std::uint64_t fruitless_pages_ = 0;
   std::vector<Value::List> previous_;
   std::uint64_t version_ = 0;  // of `previous_`
+  bool has_grown_at_end_ = false;
+  bool has_shifted_ = false;  // its first page has changed
 };
 
 }  // namespace faultrig::live

@@ -55,12 +55,15 @@ constexpr std::string_view statuses_without_effect[] = {
     "denied",    "aborted",      "canceled", "cancelled", "void",     "voided",
     "duplicate", "deduplicated", "skipped",  "ignored",   "noop"};
 
+constexpr std::string_view unfinished_statuses[] = {
+    "pending", "processing", "in_progress", "queued", "waiting", "running", "started", "initiated"};
+
 // Saves parsing most lists twice.
 bool names_failed_attempt(const std::string& json) {
   const std::string lower = strings::lower_case(json);
-  return strings::contains(lower, "false") ||
-         std::ranges::any_of(statuses_without_effect,
-                             [&](std::string_view word) { return strings::contains(lower, word); });
+  const auto is_named = [&](std::string_view word) { return strings::contains(lower, word); };
+  return is_named("false") || std::ranges::any_of(statuses_without_effect, is_named) ||
+         std::ranges::any_of(unfinished_statuses, is_named);
 }
 
 bool marks_failed_attempt(const Value::Field& field) {
@@ -94,6 +97,16 @@ bool marks_success(const Value::Field& field) {
   if (field.second == Value(true)) return strings::is_among(field.first, words);
   return field.second.is_string() &&
          strings::is_among(strings::lower_case(field.second.as_string()), words);
+}
+
+bool is_unfinished(const Value& row) {
+  const auto is_mark = [](const Value::Field& field) {
+    const std::string name = strings::lower_case(field.first);
+    return (name.ends_with("status") || name.ends_with("state")) && field.second.is_string() &&
+           strings::is_among(strings::lower_case(field.second.as_string()), unfinished_statuses);
+  };
+  return row.is_map() && std::ranges::any_of(row.as_map(), is_mark) &&
+         std::ranges::none_of(row.as_map(), marks_success);
 }
 
 bool has_certainly_failed(const Value& row) {
@@ -132,7 +145,12 @@ Value::List with_nested_fields(Value::List rows, std::string_view field) {
 std::vector<bool> find_failed_attempts(const Value::List& rows, std::string_view field,
                                        std::vector<MarkedRow>* uncertain) {
   const Value::List flat = with_nested_fields(rows, field);
-  const auto is_failed_attempt = failed_attempt_test(flat);
+  // An attempt that was interrupted stays unfinished.
+  const auto is_failed_attempt = [has_failed = failed_attempt_test(flat),
+                                  some_finish =
+                                      !std::ranges::all_of(flat, is_unfinished)](const Value& row) {
+    return has_failed(row) || (some_finish && is_unfinished(row));
+  };
   std::set<std::optional<Value>> listed;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (!is_failed_attempt(flat[i])) listed.insert(value_at_json_path(rows[i], field));
@@ -225,6 +243,19 @@ Value::List failed_elements(const std::string& body, std::string_view path) {
     return {};
   }
   return elements;
+}
+
+std::size_t count_unfinished_rows(const std::string& body, std::string_view path) {
+  if (!names_failed_attempt(body)) return 0;
+  std::ptrdiff_t count = 0;
+  try {
+    with_edited_rows(parse_json(body), path, [&](const Value::List& rows, std::string_view field) {
+      count += std::ranges::count_if(with_nested_fields(rows, field), is_unfinished);
+    });
+  } catch (const JsonError&) {
+    return 0;
+  }
+  return static_cast<std::size_t>(count);
 }
 
 bool is_keyed_by_element(const std::string& body, std::string_view path) {

@@ -1,6 +1,7 @@
 // Interprets the rows of a JSON list, for an `answer` such as "items.*.id".
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,8 +12,8 @@
 
 namespace faultrig::live {
 
-// A further row of an element, with a mark such as "paid": false. It may record a failed attempt,
-// or a second effect.
+// A further row of an element, with a mark such as "paid": false or "status": "pending". It may
+// record a failed attempt, or a second effect.
 struct MarkedRow {
   Value element, row;
   bool has_unmarked_row = false;  // of the same element
@@ -31,6 +32,9 @@ void drop_failed_attempts(const std::vector<std::string>& bodies, std::string_vi
 
 // Returns the elements of the rows whose status says that they failed.
 Value::List failed_elements(const std::string& body, std::string_view path);
+
+// Returns how many rows have a status such as "pending".
+std::size_t count_unfinished_rows(const std::string& body, std::string_view path);
 
 // Returns whether the path's first `*` goes through an object whose keys are the elements, as in
 // {"17": {"n": 17}}. Such a body cannot show a duplicate.

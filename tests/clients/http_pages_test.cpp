@@ -37,6 +37,28 @@ TEST(HttpPages, a_repeat_on_two_pages_counts_once_the_list_is_stable) {
   EXPECT_EQ(joiner.join({{3, 2, 3}, {2, 1}}, joiner.version()), (Value::List{3, 2, 3, 2, 1}));
 }
 
+TEST(HttpPages, cached_pages_may_overlap_for_a_while) {
+  PageJoiner joiner;
+  for (int read = 0; read < 3; ++read) {
+    EXPECT_EQ(joiner.join({{5, 4, 3}, {4, 3, 2}, {1}}, joiner.version()),
+              (Value::List{5, 4, 3, 2, 1}));
+  }
+  for (int read = 0; read < 3; ++read) {
+    EXPECT_EQ(joiner.join({{6, 5, 4}, {4, 3, 2}, {1}}, joiner.version()),
+              (Value::List{6, 5, 4, 3, 2, 1}));
+  }
+  joiner.join({{6, 5, 4}, {3, 5, 2}}, joiner.version());
+  EXPECT_EQ(joiner.join({{6, 5, 4}, {3, 5, 2}}, joiner.version()), (Value::List{6, 5, 4, 3, 5, 2}));
+}
+
+TEST(HttpPages, an_overlap_is_a_duplicate_if_new_rows_come_last) {
+  PageJoiner joiner;
+  joiner.join({{1, 2}, {2, 3}, {4}}, joiner.version());
+  joiner.join({{1, 2}, {2, 3}, {4, 5}}, joiner.version());
+  EXPECT_EQ(joiner.join({{1, 2}, {2, 3}, {4, 5}}, joiner.version()),
+            (Value::List{1, 2, 2, 3, 4, 5}));
+}
+
 TEST(HttpPages, ids_tell_a_row_that_is_repeated_from_a_duplicate) {
   EXPECT_EQ(row_ids_in(R"({"rows": [{"id": 7, "n": 1}, {"id": 8, "n": 2}]})", "rows.*.n"),
             (Value::List{7, 8}));

@@ -39,7 +39,8 @@ def pay(element):
     statuses = [row["status"] for row in payments if row["n"] == element]
     fails = not statuses and element % 3 == 0
     if "paid" not in statuses or mode == "buggy":
-        payments.append({"n": element, "status": "failed" if fails else "paid"})
+        unpaid = "pending" if mode == "interrupted" else "failed"
+        payments.append({"n": element, "status": unpaid if fails else "paid"})
     else:
         marks = [{"status": "Skipped"}, {"status": "duplicate"}, {"status": "", "duplicate": True}]
         payments.append({"n": element, **marks[len(payments) % 3]})

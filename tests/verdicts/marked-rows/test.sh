@@ -7,6 +7,7 @@ payments=(-w exactly_once --set 'client.read=GET /payments' --set 'client.answer
   --set workload.within_ms=500)
 expect_exit 0 "${run[@]}" "${payments[@]}"
 expect_exit 1 "${run[@]}" "${payments[@]}" --set target.mode=buggy
+expect_exit 0 "${run[@]}" "${payments[@]}" --set target.mode=interrupted
 # Only the rows that were there before may lack the field.
 expect_exit 0 "${run[@]}" "${payments[@]}" --set target.mode=fixtures
 expect_exit 3 "${run[@]}" "${payments[@]}" --set target.mode=fixtures --set 'client.answer=*.m'
