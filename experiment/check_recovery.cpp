@@ -51,8 +51,7 @@ bool may_be_too_slow(std::span<const Operation> before, std::span<const Operatio
   }
   std::set<std::string> slow_nodes, other_nodes;
   for (const Operation& operation : unserved) {
-    const bool timed_out =
-        operation.error && transport_failure_of(*operation.error) == TransportFailure::timed_out;
+    const bool timed_out = is_timeout(operation.error.value_or(""));
     const auto latency = last_latency.find(operation.f);
     const bool was_fast = latency != last_latency.end() && latency->second * 2 < timeout;
     (timed_out && !was_fast ? slow_nodes : other_nodes).insert(operation.node);
@@ -67,9 +66,8 @@ bool may_be_too_slow(std::span<const Operation> before, std::span<const Operatio
 bool may_await_items(std::span<const Operation> before, std::span<const Operation> unserved) {
   const auto may_mean_empty = [](const Operation& operation) {
     const std::string error = operation.error.value_or("");
-    return operation.f == "dequeue" &&
-           (transport_failure_of(error) == TransportFailure::timed_out ||
-            error_prefix(error) == cut_off_word || http_status_in(error) / 100 == 4);
+    return operation.f == "dequeue" && (is_timeout(error) || error_prefix(error) == cut_off_word ||
+                                        http_status_in(error) / 100 == 4);
   };
   if (unserved.empty() || !std::ranges::all_of(unserved, may_mean_empty)) return false;
   std::set<Value> waiting;
@@ -84,6 +82,15 @@ bool may_await_items(std::span<const Operation> before, std::span<const Operatio
     if (one.outcome == Outcome::info) ++unknown_dequeues;
   }
   return waiting.size() <= unknown_dequeues && empty_dequeues <= unknown_dequeues;
+}
+
+// A dequeue that has only ever found the queue empty has not been seen to work.
+bool has_never_dequeued(std::span<const Operation> operations) {
+  const auto has_item = [](const Operation& one) {
+    return one.f == "dequeue" && !one.output.is_nil();
+  };
+  return std::ranges::count(operations, "dequeue", &Operation::f) > 0 &&
+         std::ranges::none_of(operations, has_item);
 }
 
 // Turns a violation into UNKNOWN, and adds why.
@@ -452,6 +459,12 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     blame_setup(verdict,
                 "the queue may simply be empty; a dequeue must then return null, within --timeout, "
                 "or a status in `client.refusals`");
+  }
+  if (is_only_unserved && recovery.unserved_since && record.plan.has_own_system() &&
+      has_never_dequeued(operations)) {
+    blame_setup(verdict,
+                "no dequeue ever returned an item, with or without faults; check how the client "
+                "sends it and reads the response");
   }
   const auto is_unserved_update = [](const Operation& operation) {
     const std::string error = operation.error.value_or("");

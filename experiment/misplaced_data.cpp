@@ -111,6 +111,14 @@ bool has_data(const fs::path& folder, const TargetManifest& manifest, const RunP
   return static_cast<bool>(error);  // a folder that cannot be read may have some
 }
 
+// A node that is given /tmp itself has no private one.
+bool names_shared_tmp(const TargetManifest& manifest) {
+  const auto is_tmp = [](const std::string& text) { return text == "/tmp" || text == "/tmp/"; };
+  return std::ranges::any_of(manifest.command, is_tmp) ||
+         std::ranges::any_of(manifest.environment,
+                             [&](const auto& one) { return is_tmp(one.second); });
+}
+
 bool had_fault(const RunRecord& record, const char* family, std::size_t min_nodes) {
   return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
     return fault.took_effect && fault.family == family && fault.targets.size() >= min_nodes;
@@ -184,6 +192,11 @@ void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest
     return;
   }
   record.has_empty_data = true;
+  if (record.nodes.size() > 1 && names_shared_tmp(manifest)) {
+    record.warnings.emplace_back(
+        "no node has data in {data}, and all are given the host's /tmp; if they keep their data "
+        "there, they share it, and their replication was not tested");
+  }
   for (const NodeRecord& node : record.nodes) {
     std::error_code missing;
     const fs::path note = path_of(node, discarded_file_note);

@@ -120,8 +120,7 @@ void ProgressWatch::on_event(const Event& event) {
   }
   // A request that was already slow may simply have outgrown the clients' timeout.
   const auto latency = latencies_.find(event.f);
-  const bool timed_out =
-      event.error && transport_failure_of(*event.error) == TransportFailure::timed_out;
+  const bool timed_out = is_timeout(event.error.value_or(""));
   if (timed_out && (latency == latencies_.end() || latency->second * 2 > request_timeout_)) return;
   auto& [count, sent] = unserved_[event.node];
   ++count;

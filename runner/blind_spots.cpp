@@ -14,7 +14,7 @@
 #include "experiment/suspicion.hpp"
 #include "harness/crash/crash.hpp"
 #include "harness/run/service.hpp"
-#include "reports/story/application_story.hpp"
+#include "harness/run/setup_check.hpp"
 #include "reports/words.hpp"
 #include "runner/balance_jumps.hpp"
 #include "runner/composite_ids.hpp"
@@ -52,6 +52,19 @@ std::string blind_spot_of_bank(JudgedRun& run) {
                               unknown);
   }
   doubt_jumps();
+  const auto first_transfer = std::ranges::find(operations, "transfer", &Operation::f);
+  const auto has_succeeded = [](const Operation& one) { return one.outcome == Outcome::ok; };
+  // A script's early faults need their load, which then does not wait for a read.
+  if (first_transfer != operations.end() && !has_user_script(run.record.plan) &&
+      std::none_of(operations.begin(), first_transfer, has_succeeded)) {
+    const std::string error =
+        first_transfer == operations.begin() ? "" : (first_transfer - 1)->error.value_or("");
+    doubt_activity(run, fmt::format("lost transfers were not checked, because no read succeeded "
+                                    "before the first transfer{}{}",
+                                    error.empty() ? "" : "; the last ended with ",
+                                    printable(error_for_users(error))));
+    return "";
+  }
   const bool has_declined = std::ranges::any_of(operations, [](const Operation& one) {
     return is_declined_transfer(one.outcome, one.error);
   });
@@ -223,18 +236,6 @@ void note_watch_of_queue(JudgedRun& run) {
                   seconds(watched)));
 }
 
-// `exactly_once` has this figure in its verdict.
-void note_watch_of_application(JudgedRun& run) {
-  RunRecord& record = run.record;
-  constexpr std::string_view workloads[] = {"set", "counter", "bank"};
-  if (!strings::is_among(record.plan.workload, workloads) || !is_application(record) ||
-      record.faults.empty() || !record.healed || !record.final_reads) {
-    return;
-  }
-  record.hints.push_back(fmt::format("watched for late duplicates for {} after healing",
-                                     seconds(record.final_reads->begun - *record.healed)));
-}
-
 // Whether the node has tried to reach its peers, and never has.
 bool is_cut_off(const RunRecord& record, const std::string& node, const std::string& error) {
   if (!record.links || record.nodes.size() < 2 || !record.links->is_isolated(node)) return false;
@@ -292,6 +293,26 @@ void warn_of_unused_nodes(JudgedRun& run) {
       unused.size() > 3 ? fmt::format("{} nodes", unused.size()) : listed(unused), candidates));
 }
 
+// The clients' errors do not say why a cluster never formed, but its logs may.
+void quote_log_of_silent_system(JudgedRun& run) {
+  RunRecord& record = run.record;
+  const auto operations = run.history.operations();
+  if (operations.empty() || record.environment_error ||
+      std::ranges::count(operations, Outcome::ok, &Operation::outcome) > 0) {
+    return;
+  }
+  const auto node = std::ranges::find(record.nodes, operations.front().node, &NodeRecord::name);
+  if (node == record.nodes.end()) return;
+  const auto error =
+      std::ranges::find_if(node->log_tail.rbegin(), node->log_tail.rend(), has_error_level);
+  record.hints.push_back(fmt::format(
+      "no request ever succeeded, so check the nodes' settings, and how they find each other; {}",
+      error == node->log_tail.rend()
+          ? "see " + node->log_file
+          : fmt::format("{} logged: {}", node->name,
+                        printable(std::string(strings::trim(*error)), 200))));
+}
+
 void warn_of_skipped_final_reads(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
   constexpr std::string_view workloads[] = {"counter", "bank", "kafka"};
@@ -347,12 +368,12 @@ void warn_of_blind_spots(JudgedRun& run) {
     warn_of_skipped_final_reads(run);
   }
   if (!plan.has_own_system()) return;
+  if (run.judgement.validity == Validity::unknown) quote_log_of_silent_system(run);
   const bool has_registers = plan.workload == "register" || plan.workload == "cache";
   if (has_registers && run.judgement.validity == Validity::unknown) explain_unreadable_key(run);
   if (run.judgement.validity != Validity::valid) return;
   warn_of_idle_nodes(run);
   note_watch_of_queue(run);
-  note_watch_of_application(run);
   if (has_registers) {
     doubt_errors_of_missing_keys(run);
     return doubt_unreadable_values(run);

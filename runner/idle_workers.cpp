@@ -133,8 +133,7 @@ bool reports_wrong_port(const std::string& line, const RunRecord& record,
 std::string rejected_settings(const RunRecord& record, const TargetManifest& manifest) {
   constexpr int last_messages = 3;
   static const LogExpression rejection(
-      R"((database|role) \\?"[^"]+" does not exist|password authentication failed|)"
-      R"(Unknown database '|Access denied for user|\b(NOAUTH|WRONGPASS) |)"
+      R"((database|role) \\?"[^"]+" does not exist|Unknown database '|)"
       // A name with a dot is outside the run, as that of a monitoring service.
       R"((translate host name "|server host '|ENOTFOUND |EAI_AGAIN |tcp: lookup |)"
       R"(UnknownHostException: |Error -[23] connecting to )[\w-]+(["': ]|$))");
@@ -144,8 +143,8 @@ std::string rejected_settings(const RunRecord& record, const TargetManifest& man
     for (const std::string& line : node.log_tail | std::views::reverse) {
       if (line.empty() || line.starts_with(' ') || line.starts_with('\t')) continue;  // a stack
       if (lines_left-- == 0) break;
-      if (!rejection.matches_line(line) && !reports_default_address(line) &&
-          !reports_wrong_port(line, record, manifest))
+      if (!rejection.matches_line(line) && !reports_rejected_login(line) &&
+          !reports_default_address(line) && !reports_wrong_port(line, record, manifest))
         continue;
       return fmt::format(
           "the worker {} cannot use a service that it needs, so check its `environment`. It "
@@ -157,6 +156,12 @@ std::string rejected_settings(const RunRecord& record, const TargetManifest& man
 }
 
 }  // namespace
+
+bool reports_rejected_login(const std::string& line) {
+  static const LogExpression rejection(
+      R"([Aa]uthentication failed|Access denied for user|\b(NOAUTH|WRONGPASS) )");
+  return rejection.matches_line(line);
+}
 
 bool may_only_lack_work(const JudgedRun& run) {
   return std::ranges::all_of(run.judgement.verdicts, [](const Verdict& verdict) {

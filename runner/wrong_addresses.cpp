@@ -155,15 +155,15 @@ std::string explain_by_failure_to_connect(const JudgedRun& run, const TargetMani
         (strings::contains(text, "send") &&
          strings::contains_any(text, {"invalid argument", "einval"}));
     // Nodes that do talk may fail to reach something else, such as a server for updates.
-    return (cannot_send && run.record.links->calls.empty()) ||
+    return (cannot_send && run.record.links->calls.empty()) || reports_rejected_login(line) ||
            strings::contains_any(text, {"failed to join", "unable to join", "could not join"});
   };
   constexpr const char* symptom = "some node never showed an update that was made through another";
   for (const NodeRecord& node : nodes) {
     const auto line = std::ranges::find_if(node.log_tail, shows_failure);
     if (line == node.log_tail.end() || (!are_separate && !is_apart(node))) continue;
-    return fmt::format("{}, so check the addresses that they use; {} logged: {}", symptom,
-                       node.name, printable(*line, 200));
+    return fmt::format("{}, so check the addresses and logins that they use; {} logged: {}",
+                       symptom, node.name, printable(*line, 200));
   }
   if (!has_loopback_address(manifest)) return "";
   return fmt::format(

@@ -574,10 +574,15 @@ std::string describe_avoidance(const ExistingData& data) {
 
 bool should_repeat_first_read(const Event& completion) {
   const std::string error = completion.error.value_or("");
-  const auto unavailable = static_cast<std::int64_t>(ErrorCode::temporarily_unavailable);
+  const auto has_code = [&](ErrorCode code) {
+    return error_prefix(error) == error_name(static_cast<std::int64_t>(code));
+  };
   const int status = http_status_in(error);
-  return transport_failure_of(error) || error_prefix(error) == error_name(unavailable) ||
-         status == 408 || status == 429 || (status >= 500 && status != 501);
+  const bool is_busy = status == 0 && (has_code(ErrorCode::txn_conflict) ||
+                                       is_unavailable_error(error) || defers_request(error));
+  return transport_failure_of(error) || is_timeout(error) || is_busy ||
+         has_code(ErrorCode::temporarily_unavailable) || status == 408 || status == 429 ||
+         (status >= 500 && status != 501);
 }
 
 Duration first_read_timeout_after(const Event& completion, Duration timeout) {

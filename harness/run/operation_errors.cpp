@@ -20,6 +20,11 @@ std::optional<TransportFailure> transport_failure_of(std::string_view error) {
   return std::nullopt;
 }
 
+bool is_timeout(std::string_view error) {
+  return transport_failure_of(error) == TransportFailure::timed_out ||
+         error_prefix(error) == error_name(static_cast<std::int64_t>(ErrorCode::timeout));
+}
+
 bool is_refusal(std::string_view error) {
   if (const auto failure = transport_failure_of(error)) {
     return failure != TransportFailure::timed_out;

@@ -16,6 +16,9 @@ inline constexpr std::string_view cut_off_word = "cut off";
 std::string_view error_prefix(std::string_view error);
 // Returns why no response arrived, or nothing if the error is not a transport failure.
 std::optional<TransportFailure> transport_failure_of(std::string_view error);
+// Returns whether the request timed out: for faultrig, or for a client program or a node, which
+// report that as error 0.
+bool is_timeout(std::string_view error);
 // Returns whether the node failed to serve the client: nothing was sent, the connection broke, or
 // the error code says that it cannot serve, which includes `crash`. The operation may still have
 // taken effect. Timeouts and responses such as "another value" are not refusals.

@@ -104,9 +104,8 @@ std::vector<NodeName> Responsiveness::silent_since(Time since) const {
 
 bool may_show_outage(const Event& event) {
   if (!event.error || event.node.empty() || shows_service(event)) return false;
-  const bool has_timed_out = transport_failure_of(*event.error) == TransportFailure::timed_out;
   return error_prefix(*event.error) != cut_off_word && !is_about_client(*event.error) &&
-         !(has_timed_out && event.f == "dequeue");
+         !(is_timeout(*event.error) && event.f == "dequeue");
 }
 
 void take_stacks_if_stuck(RunParts& parts, RunRecord& record) {

@@ -44,7 +44,9 @@ TEST(MaskedLossControls, an_anomaly_that_a_later_control_run_sets_aside_is_not_v
   Trial trial{.request = {}};
   RunPlan& plan = trial.run.record.plan;
   plan.workload = trial.result.workload = "counter";
+  plan.faults = {"link"};
   trial.run.record.faults.emplace_back();
+  trial.result.operations["add"].ok = 100;
   trial.result.operations["add"].info = 5;
   RunPlan plain = plan;
   plain.fault_script.emplace_back("", "nemesis.script").set("fault", "link-cut");

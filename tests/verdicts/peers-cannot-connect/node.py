@@ -1,4 +1,4 @@
-"""A set whose nodes never reach their peer. They log it if its name is unknown."""
+"""A set whose nodes never reach their peer. They log it if its name or their login is wrong."""
 import sys
 
 from json_http import serve
@@ -11,6 +11,8 @@ def route(method, _, item):
         items.append(item)
         if peer == "node2":
             print(f"cannot reach {peer}: Name or service not known", flush=True)
+        if peer == "n1":
+            print("the primary replied: -NOAUTH Authentication required", flush=True)
     return 200, list(items)
 
 
