@@ -455,16 +455,16 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
   const bool is_only_unserved = recovery.failed_starts.empty() && recovery.not_listening.empty();
   if (is_only_unserved) blame_setup(verdict, recovery.setup_doubt);
   if (is_only_unserved) blame_setup(verdict, wrong_workload);
-  if (is_only_unserved && may_be_empty && recovery.without_updates.empty()) {
-    blame_setup(verdict,
-                "the queue may simply be empty; a dequeue must then return null, within --timeout, "
-                "or a status in `client.refusals`");
-  }
   if (is_only_unserved && recovery.unserved_since && record.plan.has_own_system() &&
       has_never_dequeued(operations)) {
     blame_setup(verdict,
                 "no dequeue ever returned an item, with or without faults; check how the client "
                 "sends it and reads the response");
+  }
+  if (is_only_unserved && may_be_empty && recovery.without_updates.empty()) {
+    blame_setup(verdict,
+                "the queue may simply be empty; a dequeue must then return null, within --timeout, "
+                "or a status in `client.refusals`");
   }
   const auto is_unserved_update = [](const Operation& operation) {
     const std::string error = operation.error.value_or("");

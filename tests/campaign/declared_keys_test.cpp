@@ -270,7 +270,8 @@ TEST(DeclaredKeys, include_all_that_the_written_pages_name) {
     const std::string text = read_file(page.path());
     for (std::sregex_iterator at(text.begin(), text.end(), dotted), end; at != end; ++at) {
       const std::string table = (*at)[1], key = (*at)[2];
-      if (tables.contains(table) && key != "toml" && key != "json") keys[table].push_back(key);
+      const bool is_file = key == "toml" || key == "json" || key == "jsonl";
+      if (tables.contains(table) && !is_file) keys[table].push_back(key);
     }
   }
   EXPECT_GT(keys.size(), 10u);

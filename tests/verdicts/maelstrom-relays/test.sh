@@ -10,5 +10,6 @@ done
 log=(-w kafka --nodes 2 --rate 1000 --set workload.quiet_ms=100)
 run 0 relays "${log[@]}"
 run 0 gaps "${log[@]}"
-run 2 forgets "${log[@]}"
+# The check needs 50 listings, which a busy host does not make in a shorter run.
+expect_exit 2 faultrig run python3 node.py forgets --duration 4s --seed 1 "${log[@]}"
 expect_output 'none was ever listed'
