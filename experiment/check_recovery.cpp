@@ -13,6 +13,7 @@
 #include "experiment/evidence.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/run/recovery_history.hpp"
 #include "harness/run/service.hpp"
 #include "reports/story/crash_story.hpp"
 #include "reports/text.hpp"
@@ -404,8 +405,9 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     }
     is_slow = is_slow || may_be_too_slow(before, unserved, record.plan.timeout);
     verdict.reasons.push_back(
-        fmt::format("{} had served {} earlier, but served none of {} in the {}: {}", node, what,
-                    unserved.size(), waited, fmt::join(frequent_errors(unserved), "; ")));
+        fmt::format("{} had served {} earlier, but served none of {} in the {}: {}{}", node, what,
+                    unserved.size(), waited, fmt::join(frequent_errors(unserved), "; "),
+                    with_later.empty() ? "" : fmt::format(" (see {})", recovery_history_file)));
   }
   if (verdict.reasons.empty()) {
     for (const std::string& node : recovery.late) {

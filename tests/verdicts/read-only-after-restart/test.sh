@@ -2,7 +2,7 @@
 # Replicas that agree have not recovered if one of them accepts no more updates.
 require python3
 expect_exit 1 faultrig run --plan plan.toml --set target.mode=read-only
-expect_output 'INVALID: recovery n2 had served updates earlier, but served none .* the breaker is open'
+expect_output 'INVALID: recovery n2 had served updates earlier, but served none .* the breaker is open .see recovery.jsonl'
 grep -q 'the breaker is open' runs/latest/recovery.jsonl || fail 'the updates were not recorded'
 expect_exit 1 faultrig check runs/latest
 
