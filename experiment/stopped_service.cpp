@@ -121,7 +121,7 @@ bool is_overtaken(const Operation& update, std::span<const Operation* const> suc
 
 void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict) {
-  // The other workloads send updates after healing, which `recovery` checks.
+  // Under faults, the other workloads are left to `recovery`. These get both checks.
   constexpr std::string_view without_final_updates[] = {"append", "txn", "predicate", "kafka",
                                                         "long_fork"};
   const bool has_faults = !record.faults.empty();

@@ -26,7 +26,7 @@ def transact(steps):
 
 
 def use_lock(body):
-    """A lock with an owner is exclusive. One without is fenced, and goes to whoever asks."""
+    """A lock with an owner is exclusive. A fenced lock has none, and is always granted."""
     key = body["key"]
     if body["type"] == "release":
         if "owner" in body and owners.get(key) != body["owner"]:
