@@ -437,18 +437,24 @@ std::vector<Trial> ControlRuns::review_hidden_bugs(Trial& trial) {
   RunPlan plain = control_plan(trial, ControlKind::without_instruments);
   remove_stalls(plain, record);
   const TargetManifest& manifest = runner_.experiment().manifest;
-  ControlResult exits = service_exits_.check(
-      trial, plain, manifest,
-      checked_controls(runner_, trial, cancellation_, "a service exited during the faults"));
-  if (exits.control) {  // it may have kills, whose findings need control runs of their own
-    review_findings(*exits.control);
-    exits.is_confirmed = exits.control->result.validity == Validity::invalid;
-    if (!exits.is_confirmed) {
-      exits.reason = "in a control run, " + exits.control->result.reason();
-      exits.control.reset();
+  // These controls may have kills, whose findings need control runs of their own.
+  const auto apply_after_review = [&](ControlResult found) {
+    if (found.control) {
+      review_findings(*found.control);
+      found.is_confirmed = found.control->result.validity == Validity::invalid;
+      if (!found.is_confirmed) {
+        found.reason = "in a control run, " + found.control->result.reason();
+        found.control.reset();
+      }
     }
-  }
-  std::vector<Trial> runs = apply_result(std::move(exits), trial);
+    return apply_result(std::move(found), trial);
+  };
+  std::vector<Trial> runs = apply_after_review(
+      discarded_data_.check(trial, plain, checked_controls(runner_, trial, cancellation_)));
+  if (!runs.empty() || cancellation_.is_requested()) return runs;
+  runs = apply_after_review(service_exits_.check(
+      trial, plain, manifest,
+      checked_controls(runner_, trial, cancellation_, "a service exited during the faults")));
   if (!runs.empty() || cancellation_.is_requested()) return runs;
   return apply_result(masked_losses_.check(trial, plain, links_between_services(manifest, record),
                                            checked_controls(runner_, trial, cancellation_,

@@ -17,7 +17,8 @@
 // Updates that are missing get the control runs of missing_work.hpp first, with or without an
 // instrument.
 //
-// A run without a finding may need the control runs of service_exits.hpp and masked_losses.hpp.
+// A run without a finding may need the control runs of discarded_data.hpp, service_exits.hpp and
+// masked_losses.hpp.
 //
 // Cost: one run for a finding that recurs readily and at most nine for any other, once a campaign.
 #pragma once
@@ -31,6 +32,7 @@
 #include <string>
 #include <vector>
 
+#include "campaign/discarded_data.hpp"
 #include "campaign/masked_losses.hpp"
 #include "campaign/missing_work.hpp"
 #include "campaign/service_exits.hpp"
@@ -92,9 +94,9 @@ class ControlRuns {
 
   // The part of `review` for an invalid run.
   std::vector<Trial> review_findings(Trial& trial);
-  // If this run's faults could hide a crash or lost updates, makes control runs that would show
-  // them. If one does, or cannot be made, this run becomes unknown. Returns the control run that
-  // confirms a bug, if any.
+  // If this run's faults could hide a crash or lost updates, or an emptied /tmp may explain its
+  // anomaly, makes control runs that would show the bug. If one does, or cannot be made, this run
+  // becomes unknown. Returns the control run that confirms a bug, if any.
   std::vector<Trial> review_hidden_bugs(Trial& trial);
   // Records the result of such control runs in this run. Returns the one that confirms a bug.
   std::vector<Trial> apply_result(ControlResult found, Trial& trial);
@@ -120,6 +122,7 @@ class ControlRuns {
   Cancellation cancellation_;
   SuspectChecks suspect_checks_;
   MissingWorkControls missing_work_;
+  DiscardedDataControls discarded_data_;
   ServiceExitControls service_exits_;
   MaskedLossControls masked_losses_;
   mutable std::mutex mutex_;  // guards the members below; findings are keyed by `failure_of`'s name

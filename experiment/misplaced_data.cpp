@@ -125,6 +125,8 @@ bool had_fault(const RunRecord& record, const char* family, std::size_t min_node
   });
 }
 
+bool has_exited(const NodeRecord& node) { return !node.deaths.empty(); }
+
 // Whether the history has no linearization even up to the first fault that may have stopped a node.
 bool is_wrong_before_restart(const JudgedRun& run, const Workload& workload) {
   constexpr std::string_view harmless[] = {"partition", "packet", "link", "pause", "clock"};
@@ -132,7 +134,6 @@ bool is_wrong_before_restart(const JudgedRun& run, const Workload& workload) {
     return !strings::is_among(fault.family, harmless);
   });
   const auto checker = std::ranges::find(workload.checkers, "linearizable", &Checker::name);
-  const auto has_exited = [](const NodeRecord& node) { return !node.deaths.empty(); };
   if (restart == run.record.faults.end() || checker == workload.checkers.end() ||
       run.record.dropped || std::ranges::any_of(run.record.nodes, has_exited)) {
     return false;
@@ -217,7 +218,12 @@ void doubt_run_with_misplaced_data(JudgedRun& run, const Workload& workload) {
   const RunRecord& record = run.record;
   Judgement& judgement = run.judgement;
   if (!record.has_empty_data && record.shared_file.empty() && record.discarded_file.empty()) return;
-  const bool had_restart = had_fault(record, "kill", 1) || had_fault(record, "power", 1);
+  // An emptied /tmp does not explain the crash that emptied it.
+  const bool has_crash = std::ranges::any_of(judgement.verdicts, [](const Verdict& verdict) {
+    return verdict.checker == checks::crashes && verdict.validity == Validity::invalid;
+  });
+  const bool had_restart = had_fault(record, "kill", 1) || had_fault(record, "power", 1) ||
+      (!has_crash && std::ranges::any_of(record.nodes, has_exited));
   const bool is_invalid = judgement.validity == Validity::invalid;
   std::string why;
   if (is_invalid && !record.shared_file.empty()) {

@@ -52,6 +52,7 @@ const Key& local_backend() {
       "local", "Nodes in Linux namespaces on this host.",
       {boot_times_key(),
        boolean("confirm", true, "Whether a run with fast clocks slows down before blaming a node."),
+       boolean("keep_tmp", false, "Whether a node's `/tmp` and `/dev/shm` survive its restarts."),
        node_names_key(),
        integer("speed", 1, 1, max_clock_speed, "How many times as fast all clocks run."),
        trap_waits_key()});

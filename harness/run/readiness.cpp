@@ -20,6 +20,8 @@ constexpr std::size_t searched_lines = 1'000;  // for an exception
 
 // What programs say when a node is not what they expect, and what to do.
 std::string advice_for(const std::vector<std::string>& lines) {
+  const bool runs_from_tmp = std::ranges::any_of(
+      lines, [](const std::string& line) { return line.find("/tmp/") != std::string::npos; });
   for (const std::string& line : lines) {
     const auto says = [&](std::string_view words) { return line.find(words) != std::string::npos; };
     if (says("root") &&
@@ -28,6 +30,11 @@ std::string advice_for(const std::vector<std::string>& lines) {
     }
     if (says("/tmp/") && says("No such file") && !says("loading shared libraries")) {
       return "each node has a private /tmp, so put the file next to the manifest";
+    }
+    if (runs_from_tmp && (says("No module named") || says("Cannot find module") ||
+                          says("Cannot find package") || says("cannot load such file"))) {
+      return "each node has a private /tmp; if the module is installed there, put it next to the "
+             "manifest, or name its folder in `node.environment`";
     }
   }
   return "";

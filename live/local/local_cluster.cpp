@@ -190,6 +190,7 @@ void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::p
       write_file(program.hosts_file, hosts + more);
     }
     program.changes = places_.at(program.name).folder / node_changes;
+    program.keeps_tmp = options_.keeps_tmp;
     if (has_commands_beside_nodes(manifest_))
       shared_runs_.try_emplace(program.name, program.changes);
     program.network = space_of(program.name).descriptor();
@@ -383,7 +384,8 @@ LocalOptions local_options(const RunPlan& plan) {
           has_clock_faults(plan),
           has_disk_faults(plan),
           std::ranges::count(fault_words(plan), "stall") > 0,
-          given.boolean("confirm")};
+          given.boolean("confirm"),
+ given.boolean("keep_tmp")};
 }
 
 std::unique_ptr<LiveCluster> make_local_cluster(const LocalOptions& options, const RunPlan& plan,

@@ -28,6 +28,7 @@ struct LocalOptions {
   bool has_stalls = false;
   // Whether a fast run goes back to normal speed before it blames the system for a delay.
   bool confirms = true;
+  bool keeps_tmp = false;  // a node's /tmp and /dev/shm survive its restarts
 };
 
 // Returns why this backend does not support the capability, or an empty string if it does.

@@ -75,7 +75,7 @@ int signal_all(int proc, int number) {
 
 class NodeInit {
  public:
-  // `notes` is null unless the node has a private /tmp.
+  // `notes` is null unless the node has a private /tmp that a restart empties.
   NodeInit(int control, const RestartNotes* notes) : control_(control), notes_(notes) {}
 
   // Returns when exec has happened.
@@ -92,6 +92,7 @@ class NodeInit {
       if (sources[2].revents != 0) program_.supervise(sources[2].revents);
       if (sources[1].revents != 0) program_.reap();
       if (program_.ended()) {
+        if (notes_ != nullptr) notes_->note_temporary_data();
         WireMessage message;
         message.kind = MessageKind::ended;
         message.number = *program_.ended();
@@ -142,7 +143,7 @@ void run_node_init(const NodeProgram& program, int control, int server) {
     notes.skip_earlier_pids();
     // Where the kernel has no time namespaces, the node shares the machine's clocks.
     separate_boot_time(program.since_boot);
-    NodeInit init(control, has_private_tmp ? &notes : nullptr);
+    NodeInit init(control, has_private_tmp && !program.keeps_tmp ? &notes : nullptr);
     init.run_program(program);
     for (const int borrowed : {program.log, program.network, program.clock}) ::close(borrowed);
     send_message(control, WireMessage{});

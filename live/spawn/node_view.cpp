@@ -56,16 +56,36 @@ bool is_below(const fs::path& folder, const std::string& path) {
          *normal.lexically_relative(folder).begin() != "..";
 }
 
+// Returns a folder that outlasts the node, or no descriptor unless the program asks for one.
+Descriptor lasting_folder(const NodeProgram& program, const char* name) {
+  if (!program.keeps_tmp) return {};
+  const fs::path folder = fs::path(program.changes) / name;
+  std::error_code ignored;
+  fs::create_directories(folder, ignored);
+  fs::permissions(folder, fs::perms::all | fs::perms::sticky_bit, ignored);
+  Descriptor handle(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  if (!handle.is_open()) throw EnvironmentError("cannot open", folder.string(), errno);
+  return handle;
+}
+
+// Mounts `lasting` if it is open, and otherwise an empty file system.
+bool mount_temporary(const char* place, const Descriptor& lasting) {
+  if (!lasting.is_open())
+    return ::mount("tmpfs", place, "tmpfs", MS_NOSUID | MS_NODEV, "mode=1777") == 0;
+  const std::string source = fmt::format("/proc/self/fd/{}", lasting.get());
+  return ::mount(source.c_str(), place, nullptr, MS_BIND, nullptr) == 0;
+}
+
 // A node's /tmp is its own and empty after every start. When the node is to see /tmp itself (the
 // programs' folder, say), it stays the machine's, and the result is false.
-bool make_private_temporary(const NodeProgram& program) {
+bool make_private_temporary(const NodeProgram& program, const Descriptor& lasting) {
   std::vector<std::string> kept;
   for (const std::string& path : program.visible) {
     if (fs::path(path).lexically_normal() == temporary) return false;
     if (is_below(temporary, path)) kept.push_back(path);
   }
   const std::vector<Held> held = hold(kept);
-  if (::mount("tmpfs", temporary.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=1777") != 0)
+  if (!mount_temporary(temporary.c_str(), lasting))
     throw EnvironmentError("cannot mount", "/tmp", errno);
   for (const Held& item : held) show_again(item);
   return true;
@@ -103,14 +123,15 @@ bool set_up_node_view(const NodeProgram& program) {
   // sysfs shows the network namespace that mounted it. Where the kernel refuses a new one (parts
   // of /sys are covered), the node sees the machine's devices there; its sockets are right anyway.
   (void)::mount("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_RDONLY, nullptr);
+  const Descriptor tmp = lasting_folder(program, "tmp"), shm = lasting_folder(program, "shm");
   make_own_folders(program);
   if (!program.hosts_file.empty() &&
       ::mount(program.hosts_file.c_str(), "/etc/hosts", nullptr, MS_BIND, nullptr) != 0 &&
       errno != ENOENT)
     throw EnvironmentError("cannot show", "/etc/hosts", errno);
-  const bool has_private_tmp = make_private_temporary(program);
+  const bool has_private_tmp = make_private_temporary(program, tmp);
   // POSIX shared memory and semaphores live in files, which the IPC namespace does not cover.
-  (void)::mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, "mode=1777");
+  (void)mount_temporary("/dev/shm", shm);
   if (::sethostname(program.name.data(), program.name.size()) != 0)
     throw EnvironmentError("cannot set", "the host name", errno);
   return has_private_tmp;

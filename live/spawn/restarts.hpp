@@ -21,7 +21,7 @@ class RestartNotes {
   // that. Call it in the first process of a PID namespace, which is the only one affected.
   void skip_earlier_pids() const;
   // Looks for a file that seems to be data in the node's private /tmp, /dev/shm or /run, and writes
-  // its name to `discarded_file_note` (harness/stored_files.hpp). Call it before a kill.
+  // its name to `discarded_file_note` (harness/stored_files.hpp). Call it before the node ends.
   void note_temporary_data() const;
 
  private:

@@ -53,7 +53,8 @@ void SpawnServer::start(const NodeProgram& program) {
                    std::to_string(program.since_boot.count()),
                    program.trap_waits ? "trap" : "",
                    lent,
-                   program.changes};
+                   program.changes,
+ program.keeps_tmp ? "keep" : ""};
   ask(std::move(request));
 }
 

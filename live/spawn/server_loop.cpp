@@ -133,6 +133,7 @@ class Server {
     program.since_boot = std::chrono::seconds(std::stoll(request.texts.at(6)));
     program.trap_waits = request.texts.at(7) == "trap";
     program.changes = request.texts.at(9);
+    program.keeps_tmp = request.texts.at(10) == "keep";
     const std::string& lent = request.texts.at(8);
     for (std::size_t i = 0; i < lent.size(); ++i) {
       int& place = lent[i] == 'l' ? program.log : lent[i] == 'n' ? program.network : program.clock;

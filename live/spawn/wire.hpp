@@ -59,6 +59,8 @@ struct NodeProgram {
   // The folder that receives the program's writes to /etc and /var (own_folders.hpp); it then also
   // gets an empty /run. If empty, the program sees the host's three folders.
   std::string changes;
+  // Puts its /tmp and /dev/shm below `changes`, so that they survive a restart.
+  bool keeps_tmp = false;
   // The files and folders that the command uses, which must stay visible even if they are below
   // /tmp or another folder that is private to the node. Paths elsewhere need not be listed.
   std::vector<std::string> visible;

@@ -59,7 +59,9 @@ def execute(body):
         starts = body["offsets"].items()
         return {"msgs": {log: list(enumerate(lists[log]))[start:] for log, start in starts}}
     elif kind == "read":
-        return {"value": list(lists[key]) if key is None else values.get(key)}
+        return {"value": list(lists[key]) if key is None or key in lists else values.get(key)}
+    elif kind == "delete":
+        lists.pop(key, None)
     else:
         return {"type": "error", "code": 10, "text": "unsupported"}
     return {}
@@ -68,7 +70,7 @@ def execute(body):
 def is_update(body):
     if body["type"] == "txn":
         return any(step[0] != "r" for step in body["txn"])
-    return body["type"] in ("add", "enqueue", "send", "write", "release")
+    return body["type"] in ("add", "enqueue", "send", "write", "release", "delete")
 
 
 def respond(line):

@@ -17,3 +17,9 @@ node.port = 8080
 client = { protocol = "http", read = "GET /{key}", write = "PUT /{key} {value}" }
 END
 expect_exit 0 faultrig run project/target.toml --faults none --duration 2s
+# A folder that only the program's own code names is hidden.
+printf 'import sys\nsys.path.append("%s")\nimport shop\n' "$PWD/second" >project/main.py
+sed -i -e '/^node.environment/d' -e 's|^node.command.*|node.command = ["python3", "{manifest}/main.py"]|' project/target.toml
+[[ $PWD == /tmp/* ]] || exit 0
+expect_exit 3 faultrig run project/target.toml --faults none --duration 2s
+expect_output 'private /tmp; if the module is installed there'
