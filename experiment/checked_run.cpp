@@ -239,6 +239,10 @@ void suspect_undrained_queue(JudgedRun& run) {
   verdict->reasons.push_back(
       fmt::format("{} of {} dequeues after healing failed, the last with: {}", failed,
                   failed + succeeded, printable(last_error)));
+  if (is_timeout(last_error)) {
+    verdict->reasons.emplace_back(
+        "if a dequeue waits while the queue is empty, make --timeout longer than that wait");
+  }
 }
 
 }  // namespace
@@ -327,6 +331,15 @@ void downgrade_anomalies(const std::string& why, Judgement& judgement, UnknownCa
     verdict.why = {cause, cause == UnknownCause::undecided ? suspect_setup : ""};
     verdict.evidence = {};
   }
+}
+
+bool has_anomalies_only_in(const Judgement& judgement,
+                           std::initializer_list<std::string_view> checkers) {
+  return judgement.validity == Validity::invalid &&
+         std::ranges::all_of(judgement.verdicts, [&](const Verdict& verdict) {
+           return verdict.validity != Validity::invalid ||
+                  std::ranges::count(checkers, verdict.checker) > 0;
+         });
 }
 
 CheckBudget budget_of(const RunPlan& plan) {

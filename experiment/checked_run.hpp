@@ -46,4 +46,8 @@ void downgrade_anomalies(const std::string& why, Judgement& judgement,
 // Returns the limits that the plan sets for checking.
 CheckBudget budget_of(const RunPlan& plan);
 
+// Returns whether the run is invalid, and no other checkers than these have found it so.
+bool has_anomalies_only_in(const Judgement& judgement,
+                           std::initializer_list<std::string_view> checkers);
+
 }  // namespace faultrig

@@ -36,7 +36,9 @@
 #include "runner/acknowledged_leader.hpp"
 #include "runner/blind_spots.hpp"
 #include "runner/bundled.hpp"
+#include "runner/cache_misses.hpp"
 #include "runner/compose_start.hpp"
+#include "runner/foreign_items.hpp"
 #include "runner/hints/hints.hpp"
 #include "runner/idle_workers.hpp"
 #include "runner/interruption.hpp"
@@ -201,6 +203,9 @@ class LiveRunner final : public InProcessRunner {
       doubt_service_mistakes(run, experiment.manifest);
       doubt_unlinked_nodes(run, experiment.manifest);
       doubt_unread_count(run);
+      doubt_late_initial_count(run);
+      doubt_foreign_items(run, workload);
+      doubt_cache_misses(run, experiment.manifest, client);
       doubt_list_mistakes(run);
     }
     if (has_user_setup(plan, experiment.manifest)) {

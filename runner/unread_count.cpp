@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <iterator>
 #include <map>
 #include <span>
 
 #include "checkers/strings.hpp"
+#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
@@ -61,16 +63,46 @@ void doubt_unread_count(JudgedRun& run) {
   if (run.record.plan.workload != "counter" || !has_failed_first_read(operations)) return;
   const std::int64_t initial = min_initial_count(operations);
   if (initial == 0 || rules_out_initial_count(operations, initial)) return;
-  const bool has_other_anomaly =
-      std::ranges::any_of(run.judgement.verdicts, [](const Verdict& one) {
-        return one.validity == Validity::invalid && one.checker != "counter" &&
-               one.checker != "linearizable";
-      });
-  if (has_other_anomaly) return;
+  if (!has_anomalies_only_in(run.judgement, {"counter", "linearizable"})) return;
   downgrade_anomalies(
       fmt::format("no read succeeded before the first add, and the counter may have "
                   "begun at {} or more; have `client.read` work before any add",
                   initial),
+      run.judgement, UnknownCause::undecided);
+}
+
+void doubt_late_initial_count(JudgedRun& run) {
+  const auto operations = run.history.operations();
+  if (run.record.plan.workload != "counter" || !has_anomalies_only_in(run.judgement, {"counter"}))
+    return;
+  const auto first = std::ranges::find_if(
+      operations, [](const Operation& one) { return is_count(one) && one.output != Value(0); });
+  const auto last = std::ranges::find_if(operations.rbegin(), operations.rend(), is_count);
+  if (first == operations.end()) return;
+  // Doubles cannot overflow, and a count is compared only with a margin.
+  double early = 0, acknowledged = 0, unknown = 0;
+  for (const Operation& add : operations) {
+    if (add.f != "add" || add.outcome == Outcome::fail || !add.input.is_integer()) continue;
+    const auto delta = static_cast<double>(add.input.as_integer());
+    if (add.invoked_at < first->completed_at) early += std::abs(delta);
+    if (add.outcome == Outcome::ok) {
+      acknowledged += delta;
+    } else {
+      unknown += std::abs(delta);
+    }
+  }
+  const auto start = static_cast<double>(first->output.as_integer());
+  const double growth = static_cast<double>(last->output.as_integer()) - start;
+  // Duplicates of the first adds cannot explain the jump, and the count follows the adds after it.
+  if (start <= 2 * early || std::abs(growth - acknowledged) > early + unknown ||
+      4 * std::abs(growth) < std::abs(acknowledged)) {
+    return;
+  }
+  downgrade_anomalies(
+      fmt::format("the count jumped from 0 to {} at {}, and then followed the adds, so it may have "
+                  "been there before the run; start with an empty counter, or serve only once it "
+                  "is loaded",
+                  first->output.to_string(), seconds(first->invoke_time)),
       run.judgement, UnknownCause::undecided);
 }
 

@@ -10,5 +10,8 @@ namespace faultrig {
 
 // Makes the verdict unknown if no read preceded the first add, and a later one was too high.
 void doubt_unread_count(JudgedRun& run);
+// Makes it unknown if reads showed 0 until a count appeared that no adds explain, as from a server
+// that loads its old count in the background.
+void doubt_late_initial_count(JudgedRun& run);
 
 }  // namespace faultrig

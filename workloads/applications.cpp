@@ -150,6 +150,7 @@ Duration max_staleness_of(const RunPlan& plan) {
 WorkloadMaker read_cache_workload(const RunPlan& plan) {
   const DeclaredOptions options = options_of_workload("cache", plan.workload_options);
   return [keys = options.integer("keys"), limit = max_staleness_of(plan), duration = plan.duration,
+          misses = options.boolean("misses") ? CacheMisses::allowed : CacheMisses::stale,
           has_final_reads = read_final_reads(options),
           settings = read_workload_settings(plan, {"read", "write"})] {
     Workload workload;
@@ -175,7 +176,7 @@ WorkloadMaker read_cache_workload(const RunPlan& plan) {
       last.quiet = std::min<Duration>(limit, settings.settle / 2);
       workload.final = final_operations(std::move(last));
     }
-    workload.checkers.push_back(make_freshness_checker(limit));
+    workload.checkers.push_back(make_freshness_checker(limit, misses));
     workload.checkers.push_back(
         std::make_unique<ActivityChecker>(required_kinds(settings, {{"read"}, {"write"}})));
     return workload;

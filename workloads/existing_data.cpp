@@ -43,6 +43,7 @@ struct ExistingData {
   std::map<std::string, std::int64_t> counts_by_node = {};  // before the first update
   bool is_count_changing = false;                           // although no client has added yet
   std::int64_t old_items = 0;
+  bool has_backlog = false;         // the old items were still coming out when the load began
   bool has_values = false;          // some key had one before its first write
   std::int64_t offset = 0;          // of the values of this run, once `has_values` is set
   std::set<Value> plain_keys = {};  // these were written before that was known
@@ -275,6 +276,8 @@ class WithoutOldItems final : public ForwardingCodec {
 
   Value request(const Invocation& invocation) const override {
     data_->is_final = data_->is_final || invocation.f == "enqueue";
+    if (invocation.value.is_integer())
+      data_->highest_written = std::max(data_->highest_written, invocation.value.as_integer());
     if (invocation.value.is_integer() && !data_->has_read_number)
       data_->written.insert(invocation.value);
     return ForwardingCodec::request(invocation);
@@ -291,7 +294,9 @@ class WithoutOldItems final : public ForwardingCodec {
     if (invocation.f != "dequeue" || completion.outcome != Outcome::ok || item.is_nil())
       return completion;
     if (is_placeholder(item)) return {Outcome::ok, Value(), std::nullopt};
-    if (data_->is_final) {
+    const bool is_left_over =
+        data_->has_backlog && !is_between(item, data_->offset, data_->highest_written);
+    if (data_->is_final && !is_left_over) {
       data_->has_read_number = data_->has_read_number || item.is_integer();
       const bool is_mistake = data_->has_templates && !data_->has_read_number &&
                               !data_->written.empty() && (item.is_map() || item.is_list());
@@ -302,14 +307,17 @@ class WithoutOldItems final : public ForwardingCodec {
   }
 
  private:
-  // A zero or a word such as "empty" that comes out again and again before the first enqueue is how
+  // A zero or a text such as "empty" that comes out again and again before the first enqueue is how
   // the empty queue responds.
   bool is_placeholder(const Value& item) const {
     constexpr int min_repeats = 3;
     constexpr std::string_view words[] = {"0",     "-1",         "false",     "{}",      "[]",
                                           R"("")", R"("empty")", R"("none")", R"("nil")"};
-    if (!data_->has_templates || !strings::is_among(strings::lower_case(item.to_string()), words))
-      return false;
+    const std::string text = strings::lower_case(item.to_string());
+    const bool says_empty = !item.is_integer() && text.find_first_of("123456789") == text.npos &&
+                            strings::contains_any(text, {"empty", "no ", "no_", "none", "nothing",
+                                                         "not found", "timeout", "timed out"});
+    if (!data_->has_templates || !(says_empty || strings::is_among(text, words))) return false;
     if (!data_->is_final) {
       repeats_ = std::exchange(repeated_, item) == item ? repeats_ + 1 : 1;
       if (repeats_ == min_repeats) data_->old_items -= min_repeats - 1;
@@ -439,6 +447,10 @@ class AfterFirstReads final : public Generator {
       const bool has_failed =
           should_repeat_first_read(event) && facts_.has_templates && !facts_.has_fault_script;
       if (has_failed) next_read_ = event.time + first_read_gap;
+      if (is_late && event.error == old_item_error) {
+        data_->has_backlog = true;
+        data_->first_unused_element = data_->offset;
+      }
       if (is_late || (event.error != old_item_error && !has_failed)) unread_.pop_back();
     } else if (replica_ > 0 || (!facts_.has_templates && facts_.has_fault_script)) {
       read_next(context);  // a follower may never serve it
@@ -559,6 +571,12 @@ std::string describe_avoidance(const ExistingData& data) {
   if (data.initial_count != 0) {
     return fmt::format("the counter began at {}, which the history subtracts from each read",
                        data.initial_count);
+  }
+  if (data.has_backlog) {
+    return fmt::format(
+        "the queue was not empty when the load began, so clients sent numbers above {}; the "
+        "history shows the dequeues of {} other items as failed",
+        data.offset, data.old_items);
   }
   if (data.old_items > 0) {
     return fmt::format(

@@ -5,7 +5,7 @@
 //   counter    The initial count is read until it is steady, and subtracted from every read.
 //   registers  Once a key has had a value before its first write, clients write much higher values
 //              to new keys, and any other value of those counts as that of an unwritten key.
-//   queue      Old items are dequeued first.
+//   queue      Old items are dequeued first. If too many remain, new ones lie far above them.
 //   bank       Old balances cannot be avoided, so wrong ones before any transfer are a mistake in
 //              the setup.
 // Cost: a lookup for each element of a read.

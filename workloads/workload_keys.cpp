@@ -179,8 +179,11 @@ Keys service_workloads() {
       table("exactly_once", "", effect_keys(3)),
       table("delivery", "", effect_keys(0)),
       table("cache", "",
-            {keys_in_use(20, 10'000), integer("max_stale_ms", 1'000, 0, ten_minutes_in_ms,
-                                              "How long a replaced value may still be read.")})};
+            {keys_in_use(20, 10'000),
+             integer("max_stale_ms", 1'000, 0, ten_minutes_in_ms,
+                     "How long a replaced value may still be read."),
+             boolean("misses", false, "Whether a read may find no value although one was written.")
+                 .default_is("`false`, or [undecided](../workloads.md#cache)")})};
 }
 
 }  // namespace

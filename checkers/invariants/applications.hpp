@@ -55,6 +55,9 @@ std::unique_ptr<Checker> make_exactly_once_checker(ExactlyOnceOptions rules);
 
 inline constexpr const char* freshness_check = "freshness";
 
+// Whether a read may find no value although one was written, as after an eviction.
+enum class CacheMisses { stale, allowed };
+
 // Returns a checker of bounded staleness, as for a cache: a read may return an overwritten value,
 // but only for `max_staleness` after the newer write was acknowledged.
 //
@@ -64,6 +67,7 @@ inline constexpr const char* freshness_check = "freshness";
 //   unexpected   only a write that failed has the value
 // A write whose outcome is unknown may take effect at any time until its value is first read. A
 // value that no write has begun to write counts as the key's initial value. Cost: O(n log n).
-std::unique_ptr<Checker> make_freshness_checker(Duration max_staleness);
+std::unique_ptr<Checker> make_freshness_checker(Duration max_staleness,
+                                                CacheMisses misses = CacheMisses::stale);
 
 }  // namespace faultrig

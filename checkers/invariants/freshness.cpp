@@ -104,7 +104,7 @@ class ReadValues {
 
 class FreshnessChecker final : public Checker {
  public:
-  explicit FreshnessChecker(Duration limit) : limit_(limit) {}
+  FreshnessChecker(Duration limit, CacheMisses misses) : limit_(limit), misses_(misses) {}
   std::string name() const override { return freshness_check; }
 
   Verdict check(const History& history, const CheckBudget&) const override {
@@ -125,6 +125,7 @@ class FreshnessChecker final : public Checker {
       const Operation* first_replacement = nullptr;
       for (const Operation* read : object.operations) {
         if (read->f != "read" || read->outcome != Outcome::ok) continue;
+        if (misses_ == CacheMisses::allowed && read->output.is_nil()) continue;
         // A cache need not keep the absence of a value, so only a value that was read counts.
         tested += age_at(*read, first_replacement) > limit_ ? 1 : 0;
         const Operation* const source = writes.source_of(*read);
@@ -197,12 +198,13 @@ class FreshnessChecker final : public Checker {
   }
 
   Duration limit_;
+  CacheMisses misses_;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> make_freshness_checker(Duration max_staleness) {
-  return std::make_unique<FreshnessChecker>(max_staleness);
+std::unique_ptr<Checker> make_freshness_checker(Duration max_staleness, CacheMisses misses) {
+  return std::make_unique<FreshnessChecker>(max_staleness, misses);
 }
 
 }  // namespace faultrig
