@@ -293,8 +293,10 @@ std::string without_identifiers(std::string_view message) {
 bool names_lost_connection(std::string_view message) {
   constexpr std::string_view signs[] = {
       // No connection
-      "onnect", "ECONN", "SocketException", "o route to host", "is unreachable", "UNREACH",
-      "Communications link", "etwork error", "NetworkError",
+      "onnect", "ECONN", "CONNECT_TIMEOUT", "CONNECTION_CLOSED", "CONNECTION_ENDED",
+      "CONNECTION_DESTROYED", "CONNECTION_LOST", "CONNECTION_RESET", "CONNECTION_REFUSED",
+      "SocketException", "o route to host", "is unreachable", "UNREACH", "Communications link",
+      "etwork error", "NetworkError",
       // No response in time
       "imeout", "imed out", "TIMEDOUT", "eadline exceeded", "DeadlineExceeded", "DEADLINE_EXCEEDED",
       // The other side closed the connection
@@ -492,8 +494,10 @@ bool CrashScanner::take_root_cause(std::string_view line) {
     return true;
   }
   if (report.runtime == Runtime::jvm_or_node) {
-    for (const std::string_view label : {"Caused by: ", "[cause]: "}) {
-      if (!text.starts_with(label)) continue;
+    for (const std::string_view label : {"Caused by: ", "[cause]: ", "cause: "}) {
+      // An enumerable `cause` of Node.js may be any value.
+      if (!text.starts_with(label) || (label == "cause: " && !strings::contains(text, "Error")))
+        continue;
       report.root_cause = text.substr(label.size());
       expect_ = Expect::nothing;  // the frames of the outer exception are the ones to show
       return true;

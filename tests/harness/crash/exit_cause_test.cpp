@@ -465,11 +465,18 @@ TEST(ExitCause, any_signal_is_a_crash_unless_it_asks_to_stop_or_enforces_a_limit
   EXPECT_EQ(outcome(46, 128).exit, "exit status 174");
 }
 
+TEST(ExitCause, a_code_in_capitals_names_a_lost_connection_but_a_variable_does_not) {
+  EXPECT_TRUE(names_lost_connection("Error: write CONNECTION_CLOSED db:5432"));
+  EXPECT_FALSE(names_lost_connection("KeyError: 'DB_CONNECTION_STRING'"));
+}
+
 TEST(ExitCause, a_crash_names_its_root_cause) {
   const std::pair<std::string, std::string> cases[] = {
       {java_uncaught("kv.Failed") + "Caused by: kv.Middle\n\t... 1 more\nCaused by: kv.Root: x\n",
        "Caused by: kv.Root: x"},
       {node_uncaught("Error: failed", "  [cause]: Error: root\n      at f (kv.js:1:1)\n"),
+       "Caused by: Error: root"},
+      {node_uncaught("Error: failed", "  cause: Error: root\n      at f (kv.js:1:1)\n"),
        "Caused by: Error: root"},
       {python_uncaught("EOFError: root") +
            "\nThe above exception was the direct cause of the following exception:\n\n" +
