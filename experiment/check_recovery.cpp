@@ -129,9 +129,11 @@ bool has_lost_session(const Operation& operation) {
 }
 
 bool is_throttled(const Operation& operation) {
-  return strings::contains_any(strings::lower_case(operation.error.value_or("")),
-                               {"status 429", "rate limit", "throttl"}) ||
-         reports_exhausted_quota(operation.error.value_or(""));
+  const std::string error = operation.error.value_or("");
+  return (strings::contains_any(strings::lower_case(error),
+                                {"status 429", "rate limit", "throttl"}) &&
+          !reports_concurrency_limit(error)) ||
+         reports_exhausted_quota(error);
 }
 
 bool ends_throttled(std::span<const Operation> operations) {

@@ -158,6 +158,36 @@ class WatchedLock {
   std::string undone_release_;
 };
 
+// The holder of a fenced lock can write or release, and once its lease ends another can acquire.
+// Only an acquire whose response was lost can leave a lock to nobody.
+std::string describe_stuck_fences(std::span<const Operation> operations, const RunRecord& record) {
+  constexpr int min_refusals = 20;
+  const Duration min_time = std::clamp<Duration>(record.plan.duration / 4, std::chrono::seconds(4),
+                                                 std::chrono::minutes(1));
+  std::map<std::optional<Value>, bool> may_have_unknown_holder;
+  std::optional<Time> last_success;
+  Time last_refusal{};
+  int refusals = 0;
+  for (const Operation& one : operations) {
+    if (one.f == "read") continue;
+    if (one.f == "acquire" && one.outcome != Outcome::fail)
+      may_have_unknown_holder[one.key] = one.outcome == Outcome::info;
+    if (one.outcome == Outcome::ok) {
+      last_success = one.invoke_time;
+      refusals = 0;
+    } else if (one.f == "acquire" && is_lock_refusal(one.error.value_or(""))) {
+      last_refusal = one.invoke_time;
+      ++refusals;
+    }
+  }
+  if (!last_success || refusals < min_refusals || last_refusal - *last_success < min_time ||
+      std::ranges::all_of(may_have_unknown_holder | std::views::values, std::identity())) {
+    return "";
+  }
+  return fmt::format("no acquire, write or release succeeded after {}: {} acquires were declined",
+                     seconds(*last_success), refusals);
+}
+
 }  // namespace
 
 std::string describe_stuck_lock(std::span<const Operation> operations, const RunRecord& record) {
@@ -182,7 +212,9 @@ std::string describe_stuck_lock(std::span<const Operation> operations, const Run
 void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
                        Verdict& verdict) {
   if (record.simulation || !record.plan.has_own_nodes()) return;
-  const std::string symptom = describe_stuck_lock(operations, record);
+  const bool is_fencing = record.plan.workload == "fencing" && record.plan.workload_script.empty();
+  const std::string symptom = is_fencing ? describe_stuck_fences(operations, record)
+                                         : describe_stuck_lock(operations, record);
   if (!symptom.empty()) add_doubt(verdict, {UnknownCause::undecided, possible_anomaly}, symptom);
 }
 

@@ -14,7 +14,8 @@ namespace faultrig {
 // restart until its last holder released it once more. Returns "" if there is none.
 std::string describe_stuck_lock(std::span<const Operation> operations, const RunRecord& record);
 
-// Makes the verdict of a live run of a user's system unknown if there is such a lock.
+// Makes the verdict of a live run of a user's system unknown if there is such a lock, or if all the
+// locks of `fencing` have stopped working.
 void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
                        Verdict& verdict);
 

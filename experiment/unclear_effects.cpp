@@ -143,6 +143,16 @@ bool is_decided(const Operation* attempt) {
 
 }  // namespace
 
+bool is_declined_as_in_progress(const Operation& request) {
+  const std::string error =
+      strings::replace_all(strings::lower_case(request.error.value_or("")), "_", " ");
+  const int status = http_status_in(error);
+  return (status == 409 || status == 423 || status == 425) &&
+         strings::contains_any(error, {"in progress", "in-progress", "processing", "being process",
+                                       "in flight", "in-flight", "outstanding", "still running",
+                                       "key in use", "key is in use", "concurrent request"});
+}
+
 std::set<Value> elements_declined_as_done(std::span<const Operation> operations,
                                           std::string_view f) {
   constexpr int conflict = 409;
@@ -161,7 +171,8 @@ std::set<Value> elements_declined_as_done(std::span<const Operation> operations,
   for (const auto& [element, adds] : attempts) {
     const auto first = std::ranges::find_if(adds, is_decided);
     if (first == adds.end() || (*first)->outcome != Outcome::fail) continue;
-    if (is_declined_as_done(**first) || conflicts_of_copies.contains(form_of_response(**first)))
+    if (is_declined_as_done(**first) || is_declined_as_in_progress(**first) ||
+        conflicts_of_copies.contains(form_of_response(**first)))
       elements.insert(element);
   }
   return elements;

@@ -12,9 +12,12 @@
 
 namespace faultrig {
 
-// Returns the elements whose first `f` was declined as a duplicate: in those words, or with the
-// conflict that copies of accepted requests get. That is the truth if a proxy or the application
-// has repeated the request, so it may have taken effect.
+// Returns whether the response says that another copy of the request is still running.
+bool is_declined_as_in_progress(const Operation& request);
+
+// Returns the elements whose first `f` was declined as a duplicate: in those words, as still in
+// progress, or with the conflict that copies of accepted requests get. That is the truth if a proxy
+// or the application has repeated the request, so it may have taken effect.
 std::set<Value> elements_declined_as_done(std::span<const Operation> operations,
                                           std::string_view f);
 

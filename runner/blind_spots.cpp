@@ -305,12 +305,14 @@ void quote_log_of_silent_system(JudgedRun& run) {
   if (node == record.nodes.end()) return;
   const auto error =
       std::ranges::find_if(node->log_tail.rbegin(), node->log_tail.rend(), has_error_level);
-  record.hints.push_back(fmt::format(
-      "no request ever succeeded, so check the nodes' settings, and how they find each other; {}",
-      error == node->log_tail.rend()
-          ? "see " + node->log_file
-          : fmt::format("{} logged: {}", node->name,
-                        printable(std::string(strings::trim(*error)), 200))));
+  record.hints.push_back(
+      fmt::format("no request ever succeeded, so check {}; {}",
+                  record.nodes.size() == 1 ? "the settings of the node and its client"
+                                           : "the nodes' settings, and how they find each other",
+                  error == node->log_tail.rend()
+                      ? "see " + node->log_file
+                      : fmt::format("{} logged: {}", node->name,
+                                    printable(std::string(strings::trim(*error)), 200))));
 }
 
 void warn_of_skipped_final_reads(JudgedRun& run) {
@@ -325,10 +327,24 @@ void warn_of_skipped_final_reads(JudgedRun& run) {
   run.record.warnings.emplace_back("lost updates were not checked, since `final_reads` is false");
 }
 
+bool have_all_requests_failed(const JudgedRun& run) {
+  const std::set<std::int64_t>& failed = run.record.declined_elements;
+  return !failed.empty() &&
+         std::ranges::none_of(run.history.operations(), [&](const Operation& add) {
+           return add.f == "add" && add.outcome == Outcome::ok && add.input.is_integer() &&
+                  !failed.contains(add.input.as_integer());
+         });
+}
+
 }  // namespace
 
 void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients) {
   const RunPlan& plan = run.record.plan;
+  if (run.judgement.validity == Validity::valid && have_all_requests_failed(run)) {
+    return doubt_activity(run,
+                          "the row of every accepted request has a mark such as \"failed\", so no "
+                          "work was seen to succeed; read the logs of the application");
+  }
   if (run.judgement.validity != Validity::valid || clients.marked_rows.empty() ||
       (plan.workload != "exactly_once" && plan.workload != "set")) {
     return;

@@ -47,6 +47,24 @@ bool may_hold_whole_id(const Value::Field& field) {
          strings::contains(strings::lower_case(field.first), "account");
 }
 
+// The words of a text, as the fields of an object. A time of day or a fraction is no part of an ID.
+IdFields fields_of_text(const std::string& text) {
+  constexpr std::string_view digits = "0123456789";
+  IdFields fields;
+  for (const std::string_view word : strings::words(text, " \t\r\n")) {
+    const std::size_t mark = word.find_first_of(".:");
+    const bool is_time = mark > 0 && mark != word.npos &&
+                         word.find_first_of(digits, mark - 1) == mark - 1 &&
+                         word.find_first_of(digits, mark) == mark + 1;
+    if (is_time) {
+      ++fields.metadata;
+    } else if (word.find_first_of(digits) != word.npos) {
+      fields.content.emplace_back(std::to_string(fields.content.size() + 1), std::string(word));
+    }
+  }
+  return fields;
+}
+
 }  // namespace
 
 void doubt_composite_ids(JudgedRun& run) {
@@ -57,16 +75,24 @@ void doubt_composite_ids(JudgedRun& run) {
   Value repeated;
   bool has_several_fields = false;
   for (const Operation& one : run.history.operations()) {
-    if (!one.output.is_map()) continue;
-    IdFields fields;
-    fields.add(one.output, "");
+    const bool is_text = one.output.is_string() && strings::contains(one.output.as_string(), " ");
+    if (!one.output.is_map() && !is_text) continue;
+    IdFields fields = is_text ? fields_of_text(one.output.as_string()) : IdFields();
+    if (!is_text) fields.add(one.output, "");
     has_several_fields = has_several_fields || fields.content.size() + fields.metadata > 1;
     const auto [content, is_new] = contents.emplace(fields.content);
-    if (!is_new && repeated.is_nil()) repeated = *content;
+    if (!is_new && repeated.is_nil()) repeated = is_text ? one.output : *content;
     std::erase_if(fields.content, [](const auto& field) { return !may_hold_whole_id(field); });
     whole_ids.emplace(std::move(fields.content));
   }
-  if (!repeated.is_nil() && (repeated.find("id") != nullptr || whole_ids.size() >= min_distinct)) {
+  if (repeated.is_string() && whole_ids.size() >= min_distinct) {
+    add_doubt(*verdict, {UnknownCause::undecided, possible_anomaly},
+              fmt::format("{} differs from an earlier ID only in a time or a fraction; have the "
+                          "response or `client.answer` give nothing but the ID",
+                          printable(repeated.to_string())));
+    run.judgement.validity = Validity::unknown;
+  } else if (repeated.is_map() &&
+             (repeated.find("id") != nullptr || whole_ids.size() >= min_distinct)) {
     add_doubt(*verdict, {UnknownCause::undecided, possible_anomaly},
               fmt::format("two responses have {}, and differ only in a field such as a timestamp; "
                           "set `client.answer` to the field that holds the ID",
@@ -74,7 +100,8 @@ void doubt_composite_ids(JudgedRun& run) {
     run.judgement.validity = Validity::unknown;
   } else if (has_several_fields) {
     run.record.warnings.emplace_back(
-        "IDs were compared as whole objects; if only one of their fields is the ID, name it in "
+        "IDs were compared as whole objects or texts; if only one of their fields is the ID, name "
+        "it in "
         "`client.answer`, or its duplicates may be missed");
   }
 }

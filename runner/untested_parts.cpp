@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "checkers/strings.hpp"
+#include "experiment/unclear_effects.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "reports/words.hpp"
 
@@ -43,23 +45,53 @@ void note_unkilled_databases(RunRecord& record, const TargetManifest& manifest) 
       "no kill hit {}, so no restart was tested there; try a longer --duration", listed(names)));
 }
 
-void warn_of_unfinished_rows(RunRecord& record, const TargetManifest& manifest, std::size_t rows) {
-  const auto is_worker = [&](const Service& one) { return is_background_worker(manifest, one); };
-  if (rows == 0 || std::ranges::none_of(manifest.services, is_worker)) return;
+void warn_of_unfinished_rows(RunRecord& record, std::size_t rows) {
+  if (rows == 0) return;
   record.warnings.push_back(fmt::format(
-      "{} counted as done despite a status such as \"pending\"; to check that the worker finishes "
-      "them, have `client.read` return only finished rows",
+      "{} counted as done despite a status such as \"pending\"; to check that their work gets "
+      "finished, have `client.read` return only finished rows",
       counted(rows, "row")));
+}
+
+// An idempotency key that was claimed before a crash may never be released. It may also expire
+// later, and no acknowledged request is lost, so this is no anomaly.
+void warn_of_stuck_requests(JudgedRun& run) {
+  struct Attempts {
+    const Operation *first = nullptr, *last = nullptr;
+  };
+  std::map<Value, Attempts> requests;
+  const Operation* last_read = nullptr;
+  for (const Operation& one : run.history.operations()) {
+    if (one.f == "read" && one.output.is_list()) last_read = &one;
+    if (one.f != "add") continue;
+    requests.try_emplace(one.input, Attempts{&one}).first->second.last = &one;
+  }
+  if (last_read == nullptr || !run.record.healed) return;
+  for (const Value& row : last_read->output.as_list()) requests.erase(row);
+  std::erase_if(requests, [&](const auto& request) {
+    const auto& [first, last] = request.second;
+    return first->invoke_time >= run.record.healed || last->invoke_time < run.record.healed ||
+           !is_declined_as_in_progress(*last);
+  });
+  if (requests.empty()) return;
+  const auto& [element, attempts] = *requests.begin();
+  run.record.warnings.push_back(fmt::format(
+      "{} never took effect, and retries after healing were declined as still in progress, for "
+      "request {} after {}; check that the keys of interrupted requests expire",
+      counted(requests.size(), "request"), element.to_string(),
+      seconds(attempts.last->invoke_time - attempts.first->invoke_time)));
 }
 
 }  // namespace
 
 void note_untested_parts(JudgedRun& run, const TargetManifest& manifest,
                          const live::ClientRun& clients) {
-  if (run.judgement.validity != Validity::valid || !is_application(manifest)) return;
+  if (run.judgement.validity != Validity::valid) return;
+  warn_of_unfinished_rows(run.record, clients.unfinished_rows);
+  if (run.record.plan.workload == "exactly_once") warn_of_stuck_requests(run);
+  if (!is_application(manifest)) return;
   note_watch_for_duplicates(run.record);
   note_unkilled_databases(run.record, manifest);
-  warn_of_unfinished_rows(run.record, manifest, clients.unfinished_rows);
 }
 
 }  // namespace faultrig

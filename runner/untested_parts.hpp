@@ -7,8 +7,9 @@
 
 namespace faultrig {
 
-// Notes for how long late duplicates were watched for, which databases no kill has hit, and whether
-// rows counted as done although a worker may have yet to finish them.
+// Notes for how long late duplicates were watched for, which databases no kill has hit, whether
+// rows counted as done although their work may be unfinished, and which requests stayed in
+// progress.
 void note_untested_parts(JudgedRun& run, const TargetManifest& manifest,
                          const live::ClientRun& clients);
 

@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "checkers/history/quoted_integer.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/fencing.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
@@ -228,7 +229,7 @@ Completion FencingCodec::reply(const Invocation& invocation, const Value& body) 
   if (invocation.f == "read") {
     const Value* value = body.find("value");
     if (value == nullptr) return wrong_shape("read_ok with a value", body);
-    return {Outcome::ok, *value, std::nullopt};
+    return {Outcome::ok, unquoted_integer(*value), std::nullopt};
   }
   if (invocation.f == "acquire") {
     const Value* token = body.find("token");

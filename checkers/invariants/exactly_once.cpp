@@ -9,6 +9,7 @@
 #include <tuple>
 #include <vector>
 
+#include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/capped_list.hpp"
 #include "checkers/invariants/findings.hpp"
 
@@ -163,10 +164,16 @@ class ExactlyOnceChecker final : public Checker {
       if (request.first_read == nullptr || !std::ranges::all_of(request.attempts, has_failed)) {
         continue;
       }
+      // An application may insert a row, and remove it again once it has decided to reject it.
+      const bool has_stayed =
+          final_reads.last != nullptr
+              ? final_reads.shows(request)
+              : request.last_read->invoked_at > request.attempts.back()->completed_at;
+      if (!has_stayed) continue;
       findings.add("applied-but-rejected", std::nullopt, [&] {
         return request.told(fmt::format("request {} took effect, although it was rejected",
                                         entry.first.to_string()),
-                            *request.first_read);
+                            *request.last_read);
       });
     }
     if (rules_.merged_reads) {
@@ -232,7 +239,12 @@ class ExactlyOnceChecker final : public Checker {
       if (request.acknowledged != nullptr && !reads.shows(request)) missing.push_back(&request);
     }
     if (!last_arrival) {
-      return findings.leave_open(no_effect_seen);
+      findings.leave_open(no_effect_seen);
+      if (count_new_foreign_rows(history, reads, requests) == 0) return;
+      return findings.leave_open(
+          fmt::format("the list grew, with rows such as {}; a row counts only if its sole number "
+                      "is the element",
+                      shown(reads.last->output.as_list().back().to_string())));
     }
     if (missing.empty()) return;
     const Duration idle =

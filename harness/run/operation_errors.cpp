@@ -80,6 +80,11 @@ bool mentions_role(std::string_view error) {
       {"leader", "primary", "master", "standby", "backup", "follower", "witness"});
 }
 
+bool reports_concurrency_limit(std::string_view error) {
+  const std::string text = strings::replace_all(strings::lower_case(std::string(error)), "-", " ");
+  return strings::contains_any(text, {"in flight", "inflight", "concurren", "simultaneous"});
+}
+
 bool is_unreadable_response(std::string_view error) {
   return (error.starts_with("malformed") && error_prefix(error) != "malformed-request") ||
          strings::contains_any(

@@ -46,4 +46,8 @@ bool is_lock_refusal(std::string_view error);
 // Returns whether this error of a release means that the client does not hold the lock.
 bool denies_ownership(std::string_view error);
 
+// Returns whether the error is about the number of requests at once. Unlike a rate limit or a
+// quota, such a limit lets some request through unless its slots have leaked.
+bool reports_concurrency_limit(std::string_view error);
+
 }  // namespace faultrig

@@ -194,6 +194,10 @@ std::string general_advice(const std::string& error, const std::string& operatio
            "is the value. If reads have a key, one that does not exist must give null in that "
            "field, or status 404.";
   }
+  if (is_http && says("expected generate_ok")) {
+    return "The body must hold the ID. Name its field in `client.answer`, or use a client program "
+           "if it is in a header.";
+  }
   if (is_http && error_prefix(error) == "malformed reply") {
     return "Set `client.answer` to the part of the response that the workload expects, such as "
            "\"orders.*.number\" for a list whose rows have {element} in that field.";

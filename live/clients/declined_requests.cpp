@@ -58,6 +58,12 @@ bool reports_no_change(const std::string& text) {
   });
 }
 
+bool names_row_count(const std::string& field) {
+  return strings::contains_any(strings::lower_case(field),
+                               {"updated", "inserted", "changed", "changes", "matched", "modified",
+                                "affected", "written", "stored", "added", "accepted", "rows"});
+}
+
 bool reports_taken_lock(const std::string& text) {
   const Value body = json_in(text).value_or(Value());
   const auto is_false = [&](const char* field) { return body.field_or_nil(field) == Value(false); };

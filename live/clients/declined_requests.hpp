@@ -18,6 +18,8 @@ bool reports_no_change(const std::string& body);
 
 // Whether the body says that the lock is taken, as in {"acquired": false}.
 bool reports_taken_lock(const std::string& body);
+// Whether the field is named like `updated` or `rowsAffected`.
+bool names_row_count(const std::string& field);
 
 // Learns how a run's server acknowledges a compare-and-set, from those that had to succeed: the
 // expected value was the last one written, and no other update of the key was under way.

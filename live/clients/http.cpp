@@ -381,12 +381,15 @@ class HttpConversation final : public ProtocolSession {
     const bool redirects_to_error =
         answer.status / 100 == 3 &&
         strings::contains_any(strings::lower_case(answer.location), {"error", "fail"});
+    if (type == "read" && has_rows_beside_errors(answer.body))
+      return workload_response(settings_.workload, type, value_in(answer.body, type));
     if (reports_errors(answer.body) || redirects_to_error)
       return rejection(ErrorCode::crash, answer);
-    if (type == "acquire" && reports_taken_lock(answer.body)) {
+    const bool says_lock_exists = has_sign_of_failure(answer.body) && claims_duplicate(answer.body);
+    if (type == "acquire" && (reports_taken_lock(answer.body) || says_lock_exists)) {
       return rejection(ErrorCode::precondition_failed, answer);
     }
-    if ((type == "acquire" || type == "generate") && reports_failure(answer.body)) {
+    if ((type == "acquire" || type == "generate") && has_sign_of_failure(answer.body)) {
       return rejection(ErrorCode::crash, answer);
     }
     const bool says_duplicate = !returns_value(type) && claims_duplicate(answer.body);
@@ -418,7 +421,10 @@ class HttpConversation final : public ProtocolSession {
     }
     if (const std::string& path = templates_->answers.at(type); !path.empty()) {
       const Value sign = value_at_json_path(Value(answer.body), path).value_or(Value());
-      const bool has_changed_no_row = type == "cas" && sign == Value(0);
+      // A repeated add or an equal write may change no row, and an offset or an ID may be 0.
+      const bool is_conditional = type == "enqueue" || settings_.workload == "fencing";
+      const bool has_changed_no_row =
+          sign == Value(0) && (type == "cas" || (is_conditional && names_row_count(path)));
       const bool says_no = sign.is_string() &&
                            strings::contains_any(strings::lower_case(sign.as_string()),
                                                  {"declin", "reject", "refus", "denied", "fail",
@@ -430,6 +436,24 @@ class HttpConversation final : public ProtocolSession {
       return rejection(ErrorCode::crash, answer);
     }
     return workload_response(settings_.workload, type, Value());
+  }
+
+  // Such a list may be incomplete. That does no harm where the last reads wait for missing rows,
+  // unless the rows themselves may be broken, as in GraphQL. Elsewhere, this throws.
+  bool has_rows_beside_errors(const std::string& body) const {
+    const std::string& path = templates_->answers.at("read");
+    if (!reads_whole_list() || !strings::contains(path, "*") ||
+        !(reports_errors(body) || reports_failed_lookup(body))) {
+      return false;
+    }
+    const Value rows = value_at_json_path(Value(body), path).value_or(Value());
+    if (!rows.is_list() || rows.as_list().empty()) return false;
+    const bool awaits_rows =
+        settings_.workload == "exactly_once" || settings_.workload == "delivery";
+    if (awaits_rows && !path.starts_with("data.")) return true;
+    throw ProtocolError(fmt::format(
+        "expected field `{}` without errors beside it, since rows may be missing, but got {}", path,
+        shown_body(body)));
   }
 
   Value rejection(ErrorCode code, const HttpResponse& answer) const {

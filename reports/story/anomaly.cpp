@@ -155,10 +155,16 @@ class LockAnomalyFinder {
     std::vector<Sentence> sentences = {
         outcome_sentence(first), outcome_sentence(second),
         fmt::format("Neither had begun to release {} by then.", describe_object(evidence_))};
+    // A lower token shows that the second acquire came first, and only its response was late.
     if (is_fenced_lock(evidence_.model) && second.output.is_integer()) {
-      sentences.emplace_back(fmt::format(
-          "So client {} still held the lock when client {} acquired it, with token {}.",
-          value_words(owner_of(first)), value_words(owner_of(second)), value_words(second.output)));
+      const bool was_delayed =
+          second.output < first.output && second.invoked_at < first.completed_at;
+      const Operation &holder = was_delayed ? second : first,
+                      &intruder = was_delayed ? first : second;
+      sentences.emplace_back(
+          fmt::format("So client {} still held the lock when client {} acquired it, with token {}.",
+                      value_words(owner_of(holder)), value_words(owner_of(intruder)),
+                      value_words(intruder.output)));
     }
     const auto release = std::ranges::find_if(releases_, [&](const Operation* one) {
       return owner_of(*one) != owner_of(first) && one->invoked_at > first.completed_at &&

@@ -160,7 +160,8 @@ std::string dominant_failure(std::span<const Operation> operations) {
   for (const auto& [reason, count] : counts) {
     if (reason.empty() || 2 * count <= operations.size()) continue;
     const Operation& example = *std::ranges::find(operations, reason, reason_of);
-    const bool is_throttled = example.error->find(": status 429") != std::string::npos;
+    const bool is_throttled = example.error->find(": status 429") != std::string::npos &&
+                              !reports_concurrency_limit(*example.error);
     return fmt::format("{} of {} requests ended with an error like: {}{}", count, operations.size(),
                        shown(error_for_users(*example.error), max_error_length),
                        is_throttled ? "; lower --rate to stay within the rate limit" : "");

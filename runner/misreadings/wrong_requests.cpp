@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string>
 
@@ -26,6 +27,24 @@ bool sends_form_as_json(const InvalidRun& run, const std::string& f) {
 bool is_redirect_response(const SuccessResponse& response) {
   const auto words = strings::words(response.text);
   return words.size() > 1 && words[1].starts_with('3');
+}
+
+bool has_zero_as_body(const SuccessResponse& response) {
+  return strings::trim(response.text).ends_with(" OK 0");
+}
+
+// The placeholders of a request, by the name of the JSON field or parameter that holds each.
+std::map<std::string, std::string> placeholders_by_name(std::string_view request) {
+  std::map<std::string, std::string> found;
+  for (std::size_t end = request.find('}'); end != request.npos; end = request.find('}', end + 1)) {
+    const std::size_t begin = request.rfind('{', end);
+    if (begin == request.npos) continue;
+    const std::string_view before = strings::trim_end(request.substr(0, begin), "\" ");
+    const auto words = strings::words(before, "\" :=&?{,");
+    if (words.empty() || !(before.ends_with(':') || before.ends_with('='))) continue;
+    found.emplace(words.back(), request.substr(begin + 1, end - begin - 1));
+  }
+  return found;
 }
 
 // The names in the path and query of a request. Those of methods, such as /get and /set, differ on
@@ -80,10 +99,25 @@ std::string explain_by_unseen_updates(const InvalidRun& run) {
       cause = fmt::format(
           "it goes straight to the database; check that `client.{}` has the same key or table",
           read);
+    } else if (is_http && std::ranges::all_of(responses, has_zero_as_body)) {
+      cause = fmt::format("each got the response 0; check the names in `client.{}`", f);
     } else if (is_http) {
       cause = typo_between(run, f, read);
     }
     if (!cause.empty()) return fmt::format("no `{}` had a visible effect, and {}", f, cause);
+  }
+  return "";
+}
+
+std::string explain_by_swapped_placeholders(const InvalidRun& run) {
+  for (const auto& [f, responses] : run.responses()) {
+    const auto placeholders = placeholders_by_name(run.client().text(f, ""));
+    for (const auto& [name, placeholder] : placeholders) {
+      const auto other = placeholders.find(placeholder);
+      if (name == placeholder || other == placeholders.end() || other->second != name) continue;
+      return fmt::format("`client.{0}` sends {{{2}}} as `{1}`, and {{{1}}} as `{2}`; swap them", f,
+                         shown(name), shown(placeholder));
+    }
   }
   return "";
 }

@@ -14,6 +14,7 @@ def route(_method, path, _body):
     return 200, {
         "/repeats": {"data": {"invoiceNumber": number % 15}, "requestId": number},
         "/measured": {"id": number % 15, "load": number + 0.5},
+        "/text": f"Ticket {number % 15} issued at {number}.5",
         "/unique": {"data": {"invoiceNumber": number}, "requestId": number},
         "/snowflake": {"node": 1, "time": number // 15, "sequence": number % 15},
         "/recycles": os.urandom(16).hex(),

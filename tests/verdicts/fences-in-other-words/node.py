@@ -1,0 +1,33 @@
+"""Locks that are always granted and the values that they guard, with responses in several forms."""
+import collections
+import sys
+import threading
+
+from json_http import serve
+
+mode, lock = sys.argv[1], threading.Lock()
+granted, seen, values = collections.Counter(), collections.Counter(), {}
+
+
+def route(method, path, body):
+    with lock:
+        if method == "GET":
+            return 200, str(values[path]) if path in values else None
+        if mode == "wedges" and granted.total() > 30:
+            return 409, "locked"
+        if method == "POST":
+            granted[path] += 1
+            if mode == "exists" and granted[path] % 2 == 0:
+                return 200, {"success": False, "error": "lock already exists", "token": 1}
+            return 200, {"token": granted[path]}
+        is_current = body["token"] >= seen[path]
+        if is_current:
+            seen[path] = body["token"]
+        if is_current or mode == "leaks":
+            values[path] = body["value"]
+        if mode == "rows":
+            return 200, {"updated": int(is_current)}
+        return (200, {}) if is_current else (409, "stale token")
+
+
+serve(route)

@@ -1,0 +1,42 @@
+"""An idempotent API for orders. The mode says what becomes of every fifth one, or of the list."""
+import os
+import sys
+import time
+
+from json_http import serve
+
+mode, was_restarted = sys.argv[1], os.path.exists("journal")
+journal = open("journal", "a+", buffering=1)
+journal.seek(0)
+rows = {int(line): "paid" for line in journal}
+
+
+def place(order):
+    is_special = order % 5 == 0
+    if is_special and mode in ("removes", "keeps"):
+        rows[order] = "pending"
+        time.sleep(0.1)
+        if mode == "removes":
+            rows.pop(order, None)
+        return 422, "card declined"
+    if is_special and mode == "stuck":
+        return 409, "a request with this key is in progress"
+    rows[order] = "failed" if mode == "fails" else "paid"
+    print(order, file=journal)
+    if is_special and mode == "proxy":
+        return 409, "a request with this key is in progress"
+    return 200, {}
+
+
+def route(method, _, order):
+    if method == "POST":
+        if mode == "leaks" and was_restarted:
+            return 429, "too many requests in flight"
+        return place(order)
+    listed = [{"n": f"ORD-2027-{n}" if mode == "year" else n, "status": status}
+              for n, status in dict(rows).items()]
+    has_errors = mode == "errors" and was_restarted
+    return 200, {"rows": listed, "errors": ["database unavailable"] if has_errors else []}
+
+
+serve(route)

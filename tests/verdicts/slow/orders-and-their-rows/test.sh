@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# A rejected order may have a row for a while, or through a proxy's other copy, but not for good.
+require python3
+run() { expect_exit "$1" faultrig run --plan plan.toml --set "target.mode=$2" "${@:3}"; }
+run 0 removes
+run 1 keeps
+expect_output 'took effect, although it was rejected'
+run 0 proxy
+run 0 stuck
+expect_output 'never took effect, and retries after healing were declined as still in progress'
+# Errors beside a list do not make it an outage.
+run 0 errors
+run 2 errors -w set
+expect_output 'without errors beside it'
+expect_exit 2 faultrig run ./target.toml --faults none --duration 1s --set target.mode=fails
+expect_output 'The row of every accepted request has a mark'
+run 2 year
+expect_output 'the list grew, with rows such as "ORD-2027-'
+# A limit on concurrent requests that lets none through has leaked.
+run 1 leaks
+expect_no_output 'lower --rate'
