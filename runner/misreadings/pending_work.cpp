@@ -1,9 +1,13 @@
-// The reading under which a list holds the jobs that wait, and not their effects.
+// Readings under which a list holds work that is under way, and not its effects.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
+#include <vector>
 
+#include "harness/run/operation_errors.hpp"
 #include "runner/misreadings/responses.hpp"
 
 namespace faultrig {
@@ -48,6 +52,35 @@ std::string explain_by_pending_work(const InvalidRun& run) {
   return "rows left the list without a crash, and few or none remain, so it holds the jobs that "
          "wait or only its last page, or its rows expire; have `client.read` return all finished "
          "work";
+}
+
+std::string explain_by_provisional_rows(const InvalidRun& run) {
+  if (run.record().plan.workload != "set" || !command_of_request(run, "read").empty()) return "";
+  std::vector<Operation> operations = run.copy_of_operations();
+  std::map<Value, std::int64_t> rejected_at;
+  for (const Operation& add : operations) {
+    if (add.f == "add" && add.outcome == Outcome::fail &&
+        http_status_in(add.error.value_or("")) > 0)
+      rejected_at[add.input] = add.completed_at;
+  }
+  Value example;
+  for (Operation& read : operations) {
+    if (read.f != "read" || !read.output.is_list()) continue;
+    Value::List rows = read.output.as_list();
+    std::erase_if(rows, [&](const Value& row) {
+      const auto rejection = rejected_at.find(row);
+      const bool is_provisional =
+          rejection != rejected_at.end() && read.invoked_at < rejection->second;
+      if (is_provisional) example = row;
+      return is_provisional;
+    });
+    read.output = Value(std::move(rows));
+  }
+  if (example.is_nil() || run.recheck(operations) != Validity::valid) return "";
+  return fmt::format(
+      "rejected elements such as {} were listed only until their rejection; if such rows are "
+      "provisional, have `client.read` leave them out, and otherwise they are dirty reads",
+      example.to_string());
 }
 
 }  // namespace faultrig

@@ -173,6 +173,9 @@ std::string explain_by_value_as_key(const InvalidRun& run);
 
 // Returns advice if rows leave an application's list so that few remain, and otherwise "".
 std::string explain_by_pending_work(const InvalidRun& run);
+// Returns advice if a set's only anomaly is that rejected elements were listed while their requests
+// were in flight, and otherwise "".
+std::string explain_by_provisional_rows(const InvalidRun& run);
 
 // Returns an explanation if a script or a function may report the outcome of a cas or an acquire in
 // a way of its own: all its results were read alike, or they mean the opposite.

@@ -5,6 +5,9 @@ run() { expect_exit "$1" faultrig run --plan plan.toml --set "target.mode=$2" "$
 run 0 removes
 run 1 keeps
 expect_output 'took effect, although it was rejected'
+run 2 removes -w set --rate 200
+expect_output 'were listed only until their rejection'
+run 1 keeps -w set
 run 0 proxy
 run 0 stuck
 expect_output 'never took effect, and retries after healing were declined as still in progress'
