@@ -323,6 +323,7 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
   parts.supervisor = &cluster;
   parts.is_simulated = is_simulated;
   // A client program is started for one node, and finds other servers by itself.
+  parts.has_client_program = has_client_program && !is_simulated;
   parts.follows_leader = context.driver.reports_leader_hints() && !has_client_program;
 
   // Attach the observers. If several end the run at once, the first one's reason is recorded.

@@ -120,7 +120,7 @@ void Interpreter::rest_if_refused(Worker& worker, const Completion& completion, 
         fmt::format("the generator offered {} to worker {}, which is busy with {}", offered.f,
                     offered.worker, slot.in_flight->f));
   }
-  std::string node = offered.worker == nemesis_worker ? "" : node_of(offered.worker);
+  std::string node = offered.worker == nemesis_worker ? "" : node_of(offered.worker, now);
   if (facts_ && offered.worker == nemesis_worker && offered.f.starts_with("start-")) {
     ++facts_->faults_started;
     if (facts_->service) facts_->service->disturb();
@@ -217,9 +217,11 @@ std::string Interpreter::routed_node_of(WorkerId id) {
   return is_away ? detour : own_node_of(id);
 }
 
-std::string Interpreter::node_of(WorkerId id) {
+std::string Interpreter::node_of(WorkerId id, Time now) {
   if (turns_.empty()) return routing_ ? routed_node_of(id) : own_node_of(id);
   Worker& slot = worker(id);
+  if (slot.moves_at > now) return turns_[(slot.turn - 1) % turns_.size()];
+  slot.moves_at = now + stay_;
   if (turns_.size() > 1) slot.fresh = true;
   for (std::size_t tries = 1; tries < turns_.size(); ++tries) {
     if (!left_out_.contains(turns_[slot.turn % turns_.size()])) break;
@@ -228,10 +230,12 @@ std::string Interpreter::node_of(WorkerId id) {
   return turns_[slot.turn++ % turns_.size()];
 }
 
-void Interpreter::ask_in_turn(std::vector<std::string> nodes) {
+void Interpreter::ask_in_turn(std::vector<std::string> nodes, bool has_time) {
   turns_ = std::move(nodes);
+  stay_ = has_time || workers_.size() >= turns_.size() ? options_.min_stay : Duration{};
   for (std::size_t place = 0; place < workers_.size(); ++place) {
     workers_[place].turn = place;
+    workers_[place].moves_at.reset();
     workers_[place].fresh = true;
   }
 }

@@ -64,6 +64,9 @@ struct InterpreterOptions {
   bool checks_offers = false;
   // Whether clients may leave a node that refuses them (leader_routing.hpp). Requires `tell`.
   bool follows_leader = false;
+  // How long a client stays with each node of `ask_in_turn`, if a move is slow: a client program is
+  // restarted for it, and may refuse requests until it has connected.
+  Duration min_stay{};
 };
 
 // Tells the driver to start this operation now.
@@ -117,7 +120,8 @@ class Interpreter {
   void hold_faults(bool is_checking_setup);
   // Makes every worker send its requests to these nodes, round-robin. An empty list returns the
   // workers to their own nodes.
-  void ask_in_turn(std::vector<std::string> nodes);
+  // `min_stay` applies if each node has a worker, or if there is no hurry to reach them all.
+  void ask_in_turn(std::vector<std::string> nodes, bool has_time = false);
   // Returns the nodes that clients may use, but that are no worker's own.
   std::vector<std::string> nodes_without_client() const;
   // Makes these the workers' own nodes, as new processes. An empty list restores the usual ones.
@@ -143,10 +147,11 @@ class Interpreter {
     ProcessId process = 0;
     bool fresh = true;
     std::optional<Invocation> in_flight;
-    std::size_t turn = 0;  // the index in `turns_` of its next node
-    int refusals = 0;      // in a row
-    Time rests_until{};    // the end of its backoff
-    bool is_away = false;  // its last operation went to a leader in place of its own node
+    std::size_t turn = 0;          // the index in `turns_` of its next node
+    std::optional<Time> moves_at;  // it stays with its last node of `turns_` until then
+    int refusals = 0;              // in a row
+    Time rests_until{};            // the end of its backoff
+    bool is_away = false;          // its last operation went to a leader in place of its own node
   };
   Worker& worker(WorkerId id);
   // Starts or doubles the worker's backoff after a refusal. Any other completion resets it.
@@ -165,7 +170,7 @@ class Interpreter {
   // Gives the worker its next process ID, and a new connection for its next request.
   void replace_process(WorkerId id);
   // Returns the node for the worker's next request. A change of node needs a new connection.
-  std::string node_of(WorkerId id);
+  std::string node_of(WorkerId id, Time now);
   // Returns the leader that the worker is following, or else its own node. A worker that returns to
   // its own node becomes a new process.
   std::string routed_node_of(WorkerId id);
@@ -190,6 +195,7 @@ class Interpreter {
   bool has_updates_ = false;            // an update has succeeded since `tell`
   bool has_leader_hint_ = false;
   std::vector<std::string> turns_;     // see `ask_in_turn`
+  Duration stay_{};                    // on each of them
   std::vector<std::string> moved_to_;  // see `move_clients`
   std::set<std::string> left_out_;
   std::optional<LeaderRouting> routing_;

@@ -141,6 +141,7 @@ class RunInProgress {
     InterpreterOptions options{plan_.clients, parts_.cluster.nodes(),
                                true,          plan_.workload_script.empty(),
                                true,          parts_.follows_leader};
+    if (parts_.has_client_program) options.min_stay = std::chrono::seconds(2);
     const Random random = Random(*plan_.seed, parts_.chance).fork("generator");
     interpreter_.emplace(nullptr, std::move(options), random,
                          [this](const Event& event) { note(event); });
@@ -645,7 +646,8 @@ class RunInProgress {
       const std::int64_t before = completed();
       if (is_replicated) interpreter_->route(Routing::own_node);
       const bool moves_clients = !parts_.has_sticky_clients;
-      if (moves_clients) interpreter_->ask_in_turn(needs_one_node ? nodes_with_clients() : awaited);
+      if (moves_clients)
+        interpreter_->ask_in_turn(needs_one_node ? nodes_with_clients() : awaited, !needs_one_node);
       const Duration more = std::max<Duration>(deadline - now(), plan_.timeout);
       drive(time_limit(between_looks, parts_.resumed_load, more,
                        [&] { return unserved() == awaited; }));

@@ -81,6 +81,7 @@ struct RunParts {
   LoadResumes load_resumes = LoadResumes::before_final_reads;
   // The resumed load leaves each client on its node, since a move would break its session.
   bool has_sticky_clients = false;
+  bool has_client_program = false;  // which is restarted when its client moves to another node
 };
 
 // The steps at the top of this file. `progress` is step 3, and `recovery` is any wait for the

@@ -40,5 +40,22 @@ TEST(LeftOut, who_would_ask_a_node_that_is_gone_asks_the_next) {
   EXPECT_EQ(asked(interpreter, Time(5)), Nodes({{0, "n3"}, {1, "n3"}, {2, "n3"}, {3, "n3"}}));
 }
 
+TEST(AskInTurn, a_client_that_connects_slowly_stays_with_each_node_for_a_while) {
+  InterpreterOptions options{2, {"n1", "n2", "n3"}, false};
+  options.min_stay = Duration(10);
+  Interpreter interpreter(repeat(operation("read")), options, Random(1), [](const Event&) {});
+  using Nodes = std::map<WorkerId, std::string>;
+  interpreter.ask_in_turn({"n2", "n3"});
+  EXPECT_EQ(asked(interpreter, Time(1)), Nodes({{0, "n2"}, {1, "n3"}}));
+  EXPECT_EQ(asked(interpreter, Time(10)), Nodes({{0, "n2"}, {1, "n3"}}));
+  EXPECT_EQ(asked(interpreter, Time(11)), Nodes({{0, "n3"}, {1, "n2"}}));
+  interpreter.ask_in_turn({"n1", "n2", "n3"});
+  EXPECT_EQ(asked(interpreter, Time(12)), Nodes({{0, "n1"}, {1, "n2"}}));
+  EXPECT_EQ(asked(interpreter, Time(13)), Nodes({{0, "n2"}, {1, "n3"}})) << "n3 would have to wait";
+  interpreter.ask_in_turn({"n1", "n2", "n3"}, true);
+  EXPECT_EQ(asked(interpreter, Time(14)), Nodes({{0, "n1"}, {1, "n2"}}));
+  EXPECT_EQ(asked(interpreter, Time(15)), Nodes({{0, "n1"}, {1, "n2"}}));
+}
+
 }  // namespace
 }  // namespace faultrig
