@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/guarded_check.hpp"
+#include "checkers/invariants/durability.hpp"
 #include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
@@ -327,6 +329,22 @@ void warn_of_skipped_final_reads(JudgedRun& run) {
   run.record.warnings.emplace_back("lost updates were not checked, since `final_reads` is false");
 }
 
+// Replicas may order two writes either way. One server has no such excuse, unless its clock moved.
+void doubt_replaced_values(JudgedRun& run) {
+  const RunPlan& plan = run.record.plan;
+  if (plan.workload_options.has(durable_writes_option)) return;
+  const Verdict verdict = guarded_check(*make_durability_checker(), run.history, budget_of(plan));
+  if (verdict.validity != Validity::invalid) return;
+  const std::string reason = fmt::format(
+      "an acknowledged write may be lost ({}); set `workload.durable_writes` to say whether that "
+      "is an anomaly",
+      verdict.reasons.front());
+  const bool had_clock_fault =
+      std::ranges::count(run.record.faults, "clock", &FaultRecord::family) > 0;
+  if (run.record.nodes.size() == 1 && !had_clock_fault) return doubt_activity(run, reason);
+  run.record.warnings.push_back(reason);
+}
+
 bool have_all_requests_failed(const JudgedRun& run) {
   const std::set<std::int64_t>& failed = run.record.declined_elements;
   return !failed.empty() &&
@@ -394,6 +412,7 @@ void warn_of_blind_spots(JudgedRun& run) {
     doubt_errors_of_missing_keys(run);
     return doubt_unreadable_values(run);
   }
+  if (plan.workload == "delete") return doubt_replaced_values(run);
   if (plan.workload == "unique_ids") return doubt_composite_ids(run);
   std::string warning = plan.workload == "bank"      ? blind_spot_of_bank(run)
                         : plan.workload == "counter" ? blind_spot_of_counter(run)

@@ -8,7 +8,8 @@ namespace faultrig {
 
 // Adds a warning if a valid bank, counter or queue run of a user's manifest could not have detected
 // some kind of anomaly. A queue that lacks several elements although it had no faults becomes
-// unknown instead, and so do IDs that differ only in a timestamp.
+// unknown instead, and so do IDs that differ only in a timestamp, and one server
+// whose `delete` run ends with overwritten values.
 void warn_of_blind_spots(JudgedRun& run);
 
 // Makes a valid run unknown if the rows that its last list left out may be duplicates: some element

@@ -224,11 +224,16 @@ Value FencingCodec::request(const Invocation& invocation) const {
 }
 
 Completion FencingCodec::reply(const Invocation& invocation, const Value& body) const {
+  const bool is_missing =
+      body.integer_or("code", 0) == static_cast<std::int64_t>(ErrorCode::key_does_not_exist);
+  if (invocation.f == "read" && is_missing && has_read_value_)
+    return {Outcome::ok, Value(), std::nullopt};
   const auto refused = completion_unless(invocation.f + "_ok", *this, invocation, body);
   if (refused) return *refused;
   if (invocation.f == "read") {
     const Value* value = body.find("value");
     if (value == nullptr) return wrong_shape("read_ok with a value", body);
+    has_read_value_ = true;
     return {Outcome::ok, unquoted_integer(*value), std::nullopt};
   }
   if (invocation.f == "acquire") {

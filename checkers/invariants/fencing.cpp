@@ -158,7 +158,7 @@ class GuardedValues {
 
   void check_read(const Operation& read) {
     const Write* const source = source_of(read);
-    if (source == nullptr && !read.output.is_nil()) return check_unwritten(read);
+    if (source == nullptr && !read.output.is_nil() && !may_be_initial(read)) return;
     const Operation& newer = *accepted_.ended_before(read.invoked_at);
     const Operation* const previous = std::exchange(last_reads_[read.node], &read);
     if (source == nullptr) return note_stale(read, newer, nullptr, previous);
@@ -179,9 +179,10 @@ class GuardedValues {
       note_stale(read, newer, &write, previous);
   }
 
-  void check_unwritten(const Operation& read) {
+  // The first value that nobody wrote may be the initial state. Reports any other.
+  bool may_be_initial(const Operation& read) {
     if (first_unwritten_ == nullptr) first_unwritten_ = &read;
-    if (first_unwritten_->output == read.output) return;
+    if (first_unwritten_->output == read.output) return true;
     findings_.add("unexpected", object_.key, [&] {
       // Two other reads show that the client does read the written field.
       std::map<std::int64_t, Operation> cited;
@@ -197,6 +198,7 @@ class GuardedValues {
                               first_unwritten_->output.to_string(), read.output.to_string()),
                   std::vector<Operation>(operations.begin(), operations.end()));
     });
+    return false;
   }
 
   // `previous` is the same node's read before this one.

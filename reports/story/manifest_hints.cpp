@@ -507,6 +507,17 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
     return "No fault was needed. Either the lock does not keep its owners apart, or the requests "
            "send the owner in a field that the server ignores.";
   }
+  const auto is_declined_write = [](const Operation& one) {
+    return one.f == "write" && one.outcome != Outcome::ok &&
+           !transport_failure_of(one.error.value_or("")) &&
+           !is_unavailable_error(one.error.value_or(""));
+  };
+  if (verdict.checker == "fencing" && broken != nullptr && !broken->findings.empty() &&
+      broken->findings.front().property == "late-holder" &&
+      std::ranges::none_of(report.operations, is_declined_write)) {
+    return "No write was ever declined. Either the server does not check tokens, or `client.write` "
+           "sends the token in a field that it ignores.";
+  }
   if (verdict.checker != "unique-ids") return "";
   if (are_id_sequences_separate(report.operations)) {
     return "Different nodes keep generating the same IDs. " +

@@ -12,6 +12,12 @@ granted, seen, values = collections.Counter(), collections.Counter(), {}
 def route(method, path, body):
     with lock:
         if method == "GET":
+            if mode.startswith("forgets") and granted[path] % 5 == 4:
+                values.pop(path, None)
+            if path not in values and mode.endswith("404"):
+                return 404, "no such key"
+            if path not in values and mode.endswith("zero"):
+                return 200, 0
             return 200, str(values[path]) if path in values else None
         if mode == "wedges" and granted.total() > 30:
             return 409, "locked"
@@ -20,9 +26,10 @@ def route(method, path, body):
             if mode == "exists" and granted[path] % 2 == 0:
                 return 200, {"success": False, "error": "lock already exists", "token": 1}
             return 200, {"token": granted[path]}
-        is_current = body["token"] >= seen[path]
+        token = body.get("token", seen[path])
+        is_current = token >= seen[path]
         if is_current:
-            seen[path] = body["token"]
+            seen[path] = token
         if is_current or mode == "leaks":
             values[path] = body["value"]
         if mode == "rows":

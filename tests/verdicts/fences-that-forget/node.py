@@ -1,0 +1,1 @@
+../fences-in-other-words/node.py
