@@ -99,10 +99,12 @@ Arrivals arrivals_in(const Trial& trial) { return analyze_history(trial, arrival
 
 // If the system itself refused all the last updates of some kind, returns the last error. Otherwise
 // returns an empty string.
-std::string last_refusal(const History& history) {
+std::string last_refusal(const History& history, std::string_view workload) {
   constexpr int min_refusals = 10;
   std::map<std::string, std::pair<int, std::string>> by_kind;
+  ConfirmedRepeats repeats(workload);
   for (const Operation& update : history.operations()) {
+    if (repeats.contains_next(update)) continue;
     const bool is_read = update.f == "read" || (update.f == "txn" && is_read_only(update.input));
     if (is_read || !update.complete_time) continue;
     const bool is_refused = update.error && !transport_failure_of(*update.error);
@@ -119,12 +121,19 @@ std::string last_refusal(const History& history) {
   return "";
 }
 
+std::string last_refusal_in_history_of(const Trial& trial) {
+  return analyze_history(trial, [&](const History& history) {
+    return last_refusal(history, trial.run.record.plan.workload);
+  });
+}
+
 // The last updates of a run may have come after its history.
 std::string last_refusal_in(const Trial& trial) {
   const std::filesystem::path later = trial.folder / recovery_history_file;
   if (trial.folder.empty() || !std::filesystem::exists(later))
-    return analyze_history(trial, last_refusal);
-  return last_refusal(read_history_jsonl(read_file(later), later.string()).history);
+    return last_refusal_in_history_of(trial);
+  return last_refusal(read_history_jsonl(read_file(later), later.string()).history,
+                      trial.run.record.plan.workload);
 }
 
 std::string without_digits(std::string text) {
@@ -455,7 +464,7 @@ std::string MissingWorkControls::cause_of_refusals(const Trial& trial, const Run
     plan.fault_script.clear();
     plan.duration = since_start(trial, record.connected.value_or(Time{})) + load_after_restart;
     const Trial control = make(std::move(plan), "without faults");
-    if (is_complete(control)) cached->second = analyze_history(control, last_refusal);
+    if (is_complete(control)) cached->second = last_refusal_in_history_of(control);
   }
   if (cached->second.empty()) return "";
   return fmt::format(

@@ -15,6 +15,7 @@
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/run/recovery_history.hpp"
 #include "harness/run/service.hpp"
+#include "harness/run/update_recovery.hpp"
 #include "reports/story/crash_story.hpp"
 #include "reports/text.hpp"
 #include "reports/words.hpp"
@@ -43,6 +44,7 @@ bool may_have_lost_quorum(const RunRecord& record) {
 
 // A read of a large set can outgrow the clients' timeout in a healthy system. So timeouts alone
 // count only if the same kind of request took less than half of the timeout when it last succeeded.
+// They never count if the server was delivering the pages of a list.
 bool may_be_too_slow(std::span<const Operation> before, std::span<const Operation> unserved,
                      Duration timeout) {
   std::map<std::string, Duration> last_latency;
@@ -54,7 +56,8 @@ bool may_be_too_slow(std::span<const Operation> before, std::span<const Operatio
   for (const Operation& operation : unserved) {
     const bool timed_out = is_timeout(operation.error.value_or(""));
     const auto latency = last_latency.find(operation.f);
-    const bool was_fast = latency != last_latency.end() && latency->second * 2 < timeout;
+    const bool was_fast = latency != last_latency.end() && latency->second * 2 < timeout &&
+                          !strings::contains(operation.error.value_or(""), " of the list; ");
     (timed_out && !was_fast ? slow_nodes : other_nodes).insert(operation.node);
   }
   return std::ranges::any_of(slow_nodes,
@@ -383,7 +386,9 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
       continue;
     }
     std::vector<Operation> before, unserved;
+    ConfirmedRepeats repeats(record.plan.workload);
     for (const Operation& operation : operations) {
+      if (repeats.contains_next(operation)) continue;
       // A transaction that has succeeded on such a node has only read.
       const bool is_read =
           operation.f == "read" || (operation.f == "txn" && operation.outcome == Outcome::ok);

@@ -9,6 +9,7 @@
 
 #include "checkers/invariants/findings.hpp"
 #include "harness/run/responsiveness.hpp"
+#include "harness/run/update_recovery.hpp"
 
 namespace faultrig {
 
@@ -17,8 +18,11 @@ std::set<std::int64_t> early_final_reads(const History& history, const RunRecord
   std::map<std::string, Outage> outages;
   std::optional<Time> first_final_read;
   Time recovered = Time::min();
+  // The last retries of these workloads come just before the final reads, and may all be declined.
+  const bool has_retries = retries_requests(record.plan.workload);
   for (const Operation& one : history.operations()) {
     if (one.invoke_time < *record.healed || !one.complete_time) continue;
+    if (has_retries && one.f == "add") continue;
     if (!first_final_read && is_final_read(one)) first_final_read = one.invoke_time;
     if (outages[one.node].ends_with(one.outcome == Outcome::ok, *one.complete_time))
       recovered = std::max(recovered, *one.complete_time);

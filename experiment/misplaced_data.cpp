@@ -223,7 +223,7 @@ void doubt_run_with_misplaced_data(JudgedRun& run, const Workload& workload) {
     return verdict.checker == checks::crashes && verdict.validity == Validity::invalid;
   });
   const bool had_restart = had_fault(record, "kill", 1) || had_fault(record, "power", 1) ||
-      (!has_crash && std::ranges::any_of(record.nodes, has_exited));
+                           (!has_crash && std::ranges::any_of(record.nodes, has_exited));
   const bool is_invalid = judgement.validity == Validity::invalid;
   std::string why;
   if (is_invalid && !record.shared_file.empty()) {

@@ -145,8 +145,9 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
   };
   // By node and kind. An empty node stands for all nodes, and an empty kind for all updates.
   std::map<std::pair<std::string, std::string>, Streak> streaks;
+  ConfirmedRepeats repeats(record.plan.workload);
   for (const Operation& one : operations) {
-    if (one.invoke_time >= record.main_ended) continue;
+    if (one.invoke_time >= record.main_ended || repeats.contains_next(one)) continue;
     const bool is_due_to_fault = has_faults && (faults.contains(one.invoke_time) ||
                                                 transport_failure_of(one.error.value_or("")));
     const bool has_failed = one.outcome != Outcome::ok && !is_due_to_fault;

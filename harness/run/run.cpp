@@ -51,7 +51,7 @@ class RunInProgress {
         parts_(std::move(parts)),
         injector_(parts_.injector),
         facts_(facts_of(plan)),
-        updates_(plan.workload == "fencing"),
+        updates_(plan.workload),
         watch_(parts_, record_, [this](const ClockReading& reading) {
           history_->note(reading.at, "clock-offsets", offsets_value(reading));
         }) {

@@ -242,6 +242,10 @@ std::string general_advice(const std::string& error, const std::string& operatio
   if (is_http && !transport_failure_of(error)) {
     return fmt::format("Check `client.{}` and the node's log.", operation);
   }
+  if (says("malformed reply: expected") && says("_ok\"")) {
+    return "Give the response the type and the fields that the workload expects, such as `value` "
+           "for a read; workloads.md lists them.";
+  }
   return "Check `client.protocol`, the port and the node's log.";
 }
 

@@ -60,10 +60,18 @@ void FlappingReads::note(bool is_server_error) {
 void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& codec) {
   if (event.type == EventType::invoke) {
     const Invocation invocation{0, event.process, event.f, event.key, event.value, event.node};
-    if (!codec.is_idempotent(invocation)) updating_.insert(event.process);
+    if (!codec.is_idempotent(invocation)) updating_[event.process] = event.value;
+    if (period != Period::after_healing && has_repeats_)
+      last_before_healing_ = std::max(last_before_healing_, event.value);
     return;
   }
-  if (updating_.erase(event.process) == 0) return note_read(event, period);
+  const auto update = updating_.extract(event.process);
+  if (update.empty()) return note_read(event, period);
+  if (has_repeats_ && period == Period::after_healing) {
+    const Value& element = update.mapped();
+    if (element <= last_before_healing_ || accepted_after_healing_.contains(element)) return;
+    if (event.type == EventType::ok) accepted_after_healing_.insert(element);
+  }
   note_kind_on_node(event, period);
   const bool is_server_error = http_status_in(event.error.value_or("")) / 100 == 5;
   if (is_server_error && period == Period::before_faults && ever_served_.contains(event.node)) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checkers/history/event.hpp"
+#include "checkers/history/operation.hpp"
 #include "harness/client.hpp"
 #include "harness/cluster.hpp"
 
@@ -18,6 +19,26 @@ namespace faultrig {
 
 // Whether updates of this kind depend on no earlier state, so that some of them must succeed.
 bool inserts_new_item(std::string_view f);
+
+// Whether the workload sends the same `add` more than once. A system may confirm a repeat from its
+// memory although it can accept nothing new.
+inline bool retries_requests(std::string_view workload) {
+  return workload == "exactly_once" || workload == "delivery";
+}
+
+// Finds the repeats of that kind that succeeded, given a history's operations in order.
+class ConfirmedRepeats {
+ public:
+  explicit ConfirmedRepeats(std::string_view workload) : has_repeats_(retries_requests(workload)) {}
+  bool contains_next(const Operation& operation) {
+    return has_repeats_ && operation.f == "add" && !sent_.insert(operation.input).second &&
+           operation.outcome == Outcome::ok;
+  }
+
+ private:
+  bool has_repeats_;
+  std::set<Value> sent_;
+};
 
 // Whether an error in lower case is about something that frees up by itself unless the system leaks
 // it, such as connections or file descriptors. Running out of that is no quota.
@@ -44,9 +65,8 @@ class UpdateRecovery {
  public:
   enum class Period { before_faults, under_faults, after_healing };
 
-  // `has_conditional_writes` says that the system may decline a write, as it does a fenced one.
-  explicit UpdateRecovery(bool has_conditional_writes = false)
-      : declines_writes_(has_conditional_writes) {}
+  explicit UpdateRecovery(std::string_view workload = "")
+      : declines_writes_(workload == "fencing"), has_repeats_(retries_requests(workload)) {}
 
   // Records a client's event. `codec` distinguishes updates from reads.
   void see(const Event& event, Period period, const ClientCodec& codec);
@@ -76,8 +96,11 @@ class UpdateRecovery {
     std::set<NodeName> served_before_faults, failing;
   };
   std::map<std::string, NodesOfKind> kinds_;
-  std::set<ProcessId> updating_;
+  std::map<ProcessId, Value> updating_;  // with the input of its request
   bool declines_writes_;                 // even before the first fault
+  bool has_repeats_;
+  Value last_before_healing_;  // elements increase, so this and all below it are repeats
+  std::set<Value> accepted_after_healing_;
   std::set<std::string> awaited_kinds_;  // these succeeded before the first fault
   std::set<NodeName> ever_served_, served_before_faults_, served_after_healing_;
   std::set<NodeName> refused_before_faults_, erred_before_faults_, flapped_before_faults_;

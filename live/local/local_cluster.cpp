@@ -385,7 +385,7 @@ LocalOptions local_options(const RunPlan& plan) {
           has_disk_faults(plan),
           std::ranges::count(fault_words(plan), "stall") > 0,
           given.boolean("confirm"),
- given.boolean("keep_tmp")};
+          given.boolean("keep_tmp")};
 }
 
 std::unique_ptr<LiveCluster> make_local_cluster(const LocalOptions& options, const RunPlan& plan,

@@ -54,7 +54,7 @@ void SpawnServer::start(const NodeProgram& program) {
                    program.trap_waits ? "trap" : "",
                    lent,
                    program.changes,
- program.keeps_tmp ? "keep" : ""};
+                   program.keeps_tmp ? "keep" : ""};
   ask(std::move(request));
 }
 

@@ -57,21 +57,22 @@ std::string explain_by_pending_work(const InvalidRun& run) {
 std::string explain_by_provisional_rows(const InvalidRun& run) {
   if (run.record().plan.workload != "set" || !command_of_request(run, "read").empty()) return "";
   std::vector<Operation> operations = run.copy_of_operations();
-  std::map<Value, std::int64_t> rejected_at;
+  // A crash may take the provisional row of a request with an unknown outcome with it.
+  std::map<Value, Time> ends;
+  std::set<Value> rejected;
   for (const Operation& add : operations) {
-    if (add.f == "add" && add.outcome == Outcome::fail &&
-        http_status_in(add.error.value_or("")) > 0)
-      rejected_at[add.input] = add.completed_at;
+    if (add.f != "add" || add.outcome == Outcome::ok) continue;
+    ends[add.input] = add.complete_time.value_or(add.invoke_time + run.record().plan.timeout);
+    if (add.outcome == Outcome::fail && http_status_in(add.error.value_or("")) > 0)
+      rejected.insert(add.input);
   }
   Value example;
   for (Operation& read : operations) {
     if (read.f != "read" || !read.output.is_list()) continue;
     Value::List rows = read.output.as_list();
     std::erase_if(rows, [&](const Value& row) {
-      const auto rejection = rejected_at.find(row);
-      const bool is_provisional =
-          rejection != rejected_at.end() && read.invoked_at < rejection->second;
-      if (is_provisional) example = row;
+      const bool is_provisional = ends.contains(row) && read.invoke_time < ends.at(row);
+      if (is_provisional && rejected.contains(row)) example = row;
       return is_provisional;
     });
     read.output = Value(std::move(rows));

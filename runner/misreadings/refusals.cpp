@@ -383,6 +383,10 @@ std::string explain_by_error_codes(const InvalidRun& run) {
     }
   }
   if (errors.empty() || recheck_with(Outcome::info, errors, run) != Validity::valid) return "";
+  if (run.shows_no_update() && run.responses().contains("enqueue")) {
+    return fmt::format("{}, and no dequeue returned an item; check the names in `client.enqueue`",
+                       describe_group(errors, run));
+  }
   return fmt::format(
       "{}, but they may be errors; name a field that only successes have in `client.{}_answer`, or "
       "have the server send an error status",

@@ -97,7 +97,7 @@ TEST_F(UpdatesOfNodes, need_a_transaction_that_commits) {
 
 TEST_F(UpdatesOfNodes, may_be_declined_only_if_they_have_a_condition) {
   for (const bool is_fenced : {false, true}) {
-    updates = UpdateRecovery(is_fenced);
+    updates = UpdateRecovery(is_fenced ? "fencing" : "register");
     write("n1", before_faults);
     write("n1", after_healing, "precondition-failed: stale token");
     EXPECT_EQ(updates.has_recovered(), is_fenced);

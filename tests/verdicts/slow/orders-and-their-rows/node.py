@@ -28,13 +28,25 @@ def place(order):
     return 200, {}
 
 
-def route(method, _, order):
+def route(method, path, order):
     if method == "POST":
         if mode == "leaks" and was_restarted:
             return 429, "too many requests in flight"
+        if mode == "replays" and was_restarted or mode == "stops" and len(rows) > 20:
+            return (200, {}) if order in rows else (500, "no connection")
+        if mode == "quota" and len(rows) > 50 and order not in rows:
+            return 402, "quota exceeded"
+        if mode == "plan" and len(rows) > 90 and order not in rows:
+            return 402, "upgrade your plan"
         return place(order)
     listed = [{"n": f"ORD-2027-{n}" if mode == "year" else n, "status": status}
               for n, status in dict(rows).items()]
+    if mode == "pages":
+        time.sleep(0.2 if was_restarted else 0)
+        start = int(path.partition("from=")[2] or 0)
+        has_more = start + 5 < len(listed)
+        return 200, {"rows": listed[start:start + 5],
+                     "next": f"/orders?from={start + 5}" if has_more else None}
     has_errors = mode == "errors" and was_restarted
     return 200, {"rows": listed, "errors": ["database unavailable"] if has_errors else []}
 

@@ -19,6 +19,18 @@ expect_exit 2 faultrig run ./target.toml --faults none --duration 1s --set targe
 expect_output 'The row of every accepted request has a mark'
 run 2 year
 expect_output 'the list grew, with rows such as "ORD-2027-'
+# Confirming old orders is no sign that new ones are accepted.
+run 1 replays --rate 400
+expect_output 'INVALID: recovery'
+expect_exit 2 faultrig run ./target.toml --faults none --duration 4s --rate 400 --set target.mode=stops
+expect_output 'stopped at .* without any fault'
+run 2 plan --rate 150
+expect_output 'also stopped accepting updates in a control run'
+run 0 quota
+expect_output 'watched for late duplicates for 1 s'
+# A list whose pages keep coming has only outgrown the timeout.
+run 2 pages
+expect_output 'try a longer --timeout'
 # A limit on concurrent requests that lets none through has leaked.
 run 1 leaks
 expect_no_output 'lower --rate'
