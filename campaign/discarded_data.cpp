@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
-#include "checkers/possible_anomaly.hpp"
+#include "experiment/suspicion.hpp"
 #include "runner/backend.hpp"
 
 namespace faultrig {
@@ -34,6 +34,10 @@ ControlResult DiscardedDataControls::check(const Trial& trial, RunPlan plain,
   }
   if (const std::string why = why_unfinished(control); !why.empty()) {
     return {fmt::format("a control run {} did not finish: {}", kind, why)};
+  }
+  if (const Verdict* const suspicion = suspicion_in(control.result.verdicts)) {
+    return {fmt::format("a control run {} was unknown too: {}{}", kind, suspicion->reasons.front(),
+                        pointer_to_control(trial, control))};
   }
   return {fmt::format("a control run {} did not repeat the anomaly{}", kind,
                       pointer_to_control(trial, control))};

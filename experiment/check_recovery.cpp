@@ -386,7 +386,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
       continue;
     }
     std::vector<Operation> before, unserved;
-    ConfirmedRepeats repeats(record.plan.workload);
+    ConfirmedRepeats repeats(record.plan.workload, record.connected.value_or(Time::min()));
     for (const Operation& operation : operations) {
       if (repeats.contains_next(operation)) continue;
       // A transaction that has succeeded on such a node has only read.

@@ -345,9 +345,9 @@ void doubt_replaced_values(JudgedRun& run) {
   run.record.warnings.push_back(reason);
 }
 
-bool have_all_requests_failed(const JudgedRun& run) {
+bool have_all_requests_failed(const JudgedRun& run, std::size_t failed_rows) {
   const std::set<std::int64_t>& failed = run.record.declined_elements;
-  return !failed.empty() &&
+  return !failed.empty() && failed_rows >= failed.size() &&
          std::ranges::none_of(run.history.operations(), [&](const Operation& add) {
            return add.f == "add" && add.outcome == Outcome::ok && add.input.is_integer() &&
                   !failed.contains(add.input.as_integer());
@@ -358,7 +358,8 @@ bool have_all_requests_failed(const JudgedRun& run) {
 
 void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients) {
   const RunPlan& plan = run.record.plan;
-  if (run.judgement.validity == Validity::valid && have_all_requests_failed(run)) {
+  if (run.judgement.validity == Validity::valid &&
+      have_all_requests_failed(run, clients.row_counts.failed)) {
     return doubt_activity(run,
                           "the row of every accepted request has a mark such as \"failed\", so no "
                           "work was seen to succeed; read the logs of the application");

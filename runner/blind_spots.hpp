@@ -13,7 +13,7 @@ namespace faultrig {
 void warn_of_blind_spots(JudgedRun& run);
 
 // Makes a valid run unknown if the rows that its last list left out may be duplicates: some element
-// has more of them than it had attempts that did not succeed.
+// has more of them than it had attempts that did not succeed. So it does if all work has failed.
 void doubt_marked_rows(JudgedRun& run, const live::ClientRun& clients);
 
 // Makes a valid run unknown if reads showed one ETag with two values of a key.

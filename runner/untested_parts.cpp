@@ -87,7 +87,7 @@ void warn_of_stuck_requests(JudgedRun& run) {
 void note_untested_parts(JudgedRun& run, const TargetManifest& manifest,
                          const live::ClientRun& clients) {
   if (run.judgement.validity != Validity::valid) return;
-  warn_of_unfinished_rows(run.record, clients.unfinished_rows);
+  warn_of_unfinished_rows(run.record, clients.row_counts.unfinished);
   if (run.record.plan.workload == "exactly_once") warn_of_stuck_requests(run);
   if (!is_application(manifest)) return;
   note_watch_for_duplicates(run.record);

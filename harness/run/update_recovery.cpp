@@ -51,6 +51,14 @@ bool mentions_leakable_resource(std::string_view error) {
                                        "descriptor", "recursion", "call stack"});
 }
 
+bool ConfirmedRepeats::contains_next(const Operation& operation) {
+  if (!has_repeats_ || operation.f != "add") return false;
+  const bool is_ok = operation.outcome == Outcome::ok;
+  const bool is_repeat = known_.contains(operation.input);
+  if (is_ok || operation.invoke_time < healed_) known_.insert(operation.input);
+  return is_ok && is_repeat;
+}
+
 void FlappingReads::note(bool is_server_error) {
   if (is_server_error && streak_ > 0) ++relapses_;
   streak_ = is_server_error ? 0 : std::min(streak_ + 1, min_steady_updates);

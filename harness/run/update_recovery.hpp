@@ -26,18 +26,18 @@ inline bool retries_requests(std::string_view workload) {
   return workload == "exactly_once" || workload == "delivery";
 }
 
-// Finds the repeats of that kind that succeeded, given a history's operations in order.
+// Finds the repeats of that kind that succeeded, given a history's operations in order: the copies
+// of accepted requests, and the retries of those that were sent before `healed`.
 class ConfirmedRepeats {
  public:
-  explicit ConfirmedRepeats(std::string_view workload) : has_repeats_(retries_requests(workload)) {}
-  bool contains_next(const Operation& operation) {
-    return has_repeats_ && operation.f == "add" && !sent_.insert(operation.input).second &&
-           operation.outcome == Outcome::ok;
-  }
+  explicit ConfirmedRepeats(std::string_view workload, Time healed = Time::min())
+      : has_repeats_(retries_requests(workload)), healed_(healed) {}
+  bool contains_next(const Operation& operation);
 
  private:
   bool has_repeats_;
-  std::set<Value> sent_;
+  Time healed_;
+  std::set<Value> known_;  // the elements that the system may confirm from its memory
 };
 
 // Whether an error in lower case is about something that frees up by itself unless the system leaks

@@ -210,7 +210,7 @@ class HttpConversation final : public ProtocolSession {
     Value::List ids, failed;
     std::set<std::string> visited;
     std::vector<MarkedRow> marked_rows;
-    std::size_t unfinished_rows = 0;
+    RowCounts counts;
     const std::uint64_t version = templates_->pages->version();
     while (true) {
       HttpResponse answer = co_await fetch_value(node, request);
@@ -230,7 +230,8 @@ class HttpConversation final : public ProtocolSession {
       if (page == nullptr || !page->is_list()) co_return body;
       const std::string& path = templates_->answers.at("read");
       std::ranges::move(failed_elements(answer.body, path), std::back_inserter(failed));
-      unfinished_rows += count_unfinished_rows(answer.body, path);
+      const RowCounts of_page = count_marked_rows(answer.body, path);
+      counts = {counts.unfinished + of_page.unfinished, counts.failed + of_page.failed};
       if (!settings_.run->is_keyed_by_element && page->as_list().size() >= min_rows_to_compare)
         settings_.run->is_keyed_by_element = is_keyed_by_element(answer.body, path);
       visited.insert(request.target);
@@ -241,7 +242,7 @@ class HttpConversation final : public ProtocolSession {
         templates_->pages->note_end_of_empty_pages();
       const bool is_last = !has_next || (is_empty && !templates_->pages->follows_empty_page());
       if (is_last && pages.empty()) {
-        settings_.run->unfinished_rows = unfinished_rows;
+        settings_.run->row_counts = counts;
         settings_.run->failed_elements = std::move(failed);
         settings_.run->marked_rows = std::move(marked_rows);
         co_return body;
@@ -255,7 +256,7 @@ class HttpConversation final : public ProtocolSession {
       co_await wire_.connect(address);
     }
     drop_failed_attempts(bodies, templates_->answers.at("read"), pages, ids, marked_rows);
-    settings_.run->unfinished_rows = unfinished_rows;
+    settings_.run->row_counts = counts;
     settings_.run->failed_elements = std::move(failed);
     settings_.run->marked_rows = std::move(marked_rows);
     const Value elements = templates_->pages->join(std::move(pages), version, ids);

@@ -245,17 +245,20 @@ Value::List failed_elements(const std::string& body, std::string_view path) {
   return elements;
 }
 
-std::size_t count_unfinished_rows(const std::string& body, std::string_view path) {
-  if (!names_failed_attempt(body)) return 0;
-  std::ptrdiff_t count = 0;
+RowCounts count_marked_rows(const std::string& body, std::string_view path) {
+  RowCounts counts;
+  if (!names_failed_attempt(body)) return counts;
   try {
     with_edited_rows(parse_json(body), path, [&](const Value::List& rows, std::string_view field) {
-      count += std::ranges::count_if(with_nested_fields(rows, field), is_unfinished);
+      for (const Value& row : with_nested_fields(rows, field)) {
+        if (is_unfinished(row)) ++counts.unfinished;
+        if (has_certainly_failed(row)) ++counts.failed;
+      }
     });
   } catch (const JsonError&) {
-    return 0;
+    return {};
   }
-  return static_cast<std::size_t>(count);
+  return counts;
 }
 
 bool is_keyed_by_element(const std::string& body, std::string_view path) {

@@ -33,8 +33,11 @@ void drop_failed_attempts(const std::vector<std::string>& bodies, std::string_vi
 // Returns the elements of the rows whose status says that they failed.
 Value::List failed_elements(const std::string& body, std::string_view path);
 
-// Returns how many rows have a status such as "pending".
-std::size_t count_unfinished_rows(const std::string& body, std::string_view path);
+struct RowCounts {
+  std::size_t unfinished = 0;  // with a status such as "pending"
+  std::size_t failed = 0;      // with a certain mark, such as the status "failed"
+};
+RowCounts count_marked_rows(const std::string& body, std::string_view path);
 
 // Returns whether the path's first `*` goes through an object whose keys are the elements, as in
 // {"17": {"n": 17}}. Such a body cannot show a duplicate.
