@@ -40,14 +40,15 @@ sed -i '/sidecar/d; s/api-1/n1/' plan.toml
 expect_exit 2 faultrig run --plan plan.toml --settle 3s
 expect_output 'emptied at every start'
 
-# The empty file in {data} is not the database.
+# The empty file in {data} is not the database. This store is in memory, so its control run fails too.
 sed -i '/^setup/d; s|touch /tmp/pids/pid|touch booted \&\& echo rows >/tmp/app.db|' target.toml
-expect_exit 2 faultrig run --plan plan.toml --settle 3s
-expect_output 'keep its data in /tmp/app.db'
+expect_exit 1 faultrig run --plan plan.toml --settle 3s
+expect_output 'control run in which /tmp/app.db survives restarts also showed'
 
 # A log in /tmp may be the store's, unless it reads like a server's messages.
 sed -i 's|touch booted .. ||; s|/tmp/app.db|/tmp/orders.log|' target.toml
-expect_exit 2 faultrig run --plan plan.toml --settle 3s
-expect_output 'keep its data in /tmp/orders.log'
+expect_exit 1 faultrig run --plan plan.toml --settle 3s
+expect_output 'control run in which /tmp/orders.log survives restarts also showed'
 sed -i 's|echo rows|date +%T|' target.toml
 expect_exit 1 faultrig run --plan plan.toml --settle 3s
+expect_no_output 'survives restarts'
