@@ -101,8 +101,7 @@ void doubt_composite_ids(JudgedRun& run) {
   } else if (has_several_fields) {
     run.record.warnings.emplace_back(
         "IDs were compared as whole objects or texts; if only one of their fields is the ID, name "
-        "it in "
-        "`client.answer`, or its duplicates may be missed");
+        "it in `client.answer`, or its duplicates may be missed");
   }
 }
 

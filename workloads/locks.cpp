@@ -2,6 +2,8 @@
 
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
 #include <utility>
 #include <variant>
 
@@ -90,6 +92,34 @@ class IdempotentReleases final : public ForwardingCodec {
     return has_changed_nothing ? Completion{Outcome::ok, invocation.value, std::nullopt}
                                : completion;
   }
+};
+
+// Reads "17" as 17, and the error that an unwritten key gets as nil. A 404 in other words may come
+// from a proxy, and any 404 from a wrong path until some read has succeeded.
+class GuardedValuesAsSent final : public ForwardingCodec {
+ public:
+  using ForwardingCodec::ForwardingCodec;
+
+  Completion reply(const Invocation& invocation, const Value& body) const override {
+    Completion completion = ForwardingCodec::reply(invocation, body);
+    const bool is_ok = completion.outcome == Outcome::ok;
+    if (invocation.f == "write" && is_ok) written_.insert(invocation.key);
+    if (invocation.f != "read") return completion;
+    has_read_value_ = has_read_value_ || is_ok;
+    completion.value = unquoted_integer(completion.value);
+    if (body.integer_or("code", 0) != static_cast<std::int64_t>(ErrorCode::key_does_not_exist))
+      return completion;
+    std::string form = completion.error.value_or("");
+    std::erase_if(form, [](char c) { return c >= '0' && c <= '9'; });
+    if (!written_.contains(invocation.key)) form_of_missing_key_ = form;
+    const bool is_missing = has_read_value_ && form == form_of_missing_key_;
+    return is_missing ? Completion{Outcome::ok, Value(), std::nullopt} : completion;
+  }
+
+ private:
+  mutable std::set<std::optional<Value>> written_;
+  mutable std::optional<std::string> form_of_missing_key_;
+  mutable bool has_read_value_ = false;
 };
 
 // An acquire may take effect after its timeout, and its retries are then declined for good. So a
@@ -224,17 +254,12 @@ Value FencingCodec::request(const Invocation& invocation) const {
 }
 
 Completion FencingCodec::reply(const Invocation& invocation, const Value& body) const {
-  const bool is_missing =
-      body.integer_or("code", 0) == static_cast<std::int64_t>(ErrorCode::key_does_not_exist);
-  if (invocation.f == "read" && is_missing && has_read_value_)
-    return {Outcome::ok, Value(), std::nullopt};
   const auto refused = completion_unless(invocation.f + "_ok", *this, invocation, body);
   if (refused) return *refused;
   if (invocation.f == "read") {
     const Value* value = body.find("value");
     if (value == nullptr) return wrong_shape("read_ok with a value", body);
-    has_read_value_ = true;
-    return {Outcome::ok, unquoted_integer(*value), std::nullopt};
+    return {Outcome::ok, *value, std::nullopt};
   }
   if (invocation.f == "acquire") {
     const Value* token = body.find("token");
@@ -251,10 +276,13 @@ WorkloadMaker read_fencing_workload(const RunPlan& plan) {
   return [kinds = read_weights(options, {"acquire", "write", "release", "read"}),
           locks = options.integer("locks"), has_final_reads = read_final_reads(options),
           stale_reads = meaning_of_stale_reads(plan),
+          is_simulated = traits_of(plan.backend).is_simulated,
           settings = read_workload_settings(plan, {"acquire", "write", "release", "read"})] {
     Workload workload;
     workload.is_hard_to_order = true;
     workload.codec = std::make_unique<FencingCodec>();
+    if (!is_simulated)  // a stored simulation must replay exactly
+      workload.codec = std::make_unique<GuardedValuesAsSent>(std::move(workload.codec));
     workload.main = main_phase(settings, fencing_load(kinds, locks));
     workload.probe = probe_with({"read", Value(), Value(1)});
     FinalPhase last;

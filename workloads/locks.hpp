@@ -55,7 +55,6 @@ class FencingCodec final : public ClientCodec {
   // Returns the last token that the worker got for this key, or 0 if it never got one.
   std::int64_t token_of(const Invocation& invocation) const;
   std::shared_ptr<Tokens> tokens_ = std::make_shared<Tokens>();  // kept up to date by reply()
-  mutable bool has_read_value_ = false;  // until then, a missing key may be a wrong path
 };
 
 // Parses the plan's options for the workload `fencing`, and returns its factory.

@@ -69,7 +69,7 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
   if (event.type == EventType::invoke) {
     const Invocation invocation{0, event.process, event.f, event.key, event.value, event.node};
     if (!codec.is_idempotent(invocation)) updating_[event.process] = event.value;
-    if (period != Period::after_healing && has_repeats_)
+    if (period != Period::after_healing && has_repeats_ && event.f == "add")
       last_before_healing_ = std::max(last_before_healing_, event.value);
     return;
   }

@@ -72,6 +72,7 @@ struct ClientRun {
   int closes_after_handshake = 0;    // before that, by servers that had asked for a certificate
   bool has_read_empty_list = false;  // some server has sent `[]`
   Value::List failed_elements;       // those of the latest list whose only row has failed
+  std::size_t max_page_rows = 0;     // the most rows that one response has listed
   RowCounts row_counts;              // of the latest list
   std::optional<bool> is_keyed_by_element;  // see listed_rows.hpp; known once a list has some rows
   std::vector<MarkedRow> marked_rows;       // those that were left out of the latest list

@@ -230,6 +230,7 @@ class HttpConversation final : public ProtocolSession {
       if (page == nullptr || !page->is_list()) co_return body;
       const std::string& path = templates_->answers.at("read");
       std::ranges::move(failed_elements(answer.body, path), std::back_inserter(failed));
+      settings_.run->max_page_rows = std::max(settings_.run->max_page_rows, page->as_list().size());
       const RowCounts of_page = count_marked_rows(answer.body, path);
       counts = {counts.unfinished + of_page.unfinished, counts.failed + of_page.failed};
       if (!settings_.run->is_keyed_by_element && page->as_list().size() >= min_rows_to_compare)
@@ -386,8 +387,9 @@ class HttpConversation final : public ProtocolSession {
       return workload_response(settings_.workload, type, value_in(answer.body, type));
     if (reports_errors(answer.body) || redirects_to_error)
       return rejection(ErrorCode::crash, answer);
-    const bool says_lock_exists = has_sign_of_failure(answer.body) && claims_duplicate(answer.body);
-    if (type == "acquire" && (reports_taken_lock(answer.body) || says_lock_exists)) {
+    if (type == "acquire" &&
+        (reports_taken_lock(answer.body) ||
+         (has_sign_of_failure(answer.body) && claims_duplicate(answer.body)))) {
       return rejection(ErrorCode::precondition_failed, answer);
     }
     if ((type == "acquire" || type == "generate") && has_sign_of_failure(answer.body)) {
@@ -440,7 +442,7 @@ class HttpConversation final : public ProtocolSession {
   }
 
   // Such a list may be incomplete. That does no harm where the last reads wait for missing rows,
-  // unless the rows themselves may be broken, as in GraphQL. Elsewhere, this throws.
+  // unless it has shrunk or its rows may be broken, as in GraphQL. Otherwise this throws.
   bool has_rows_beside_errors(const std::string& body) const {
     const std::string& path = templates_->answers.at("read");
     if (!reads_whole_list() || !strings::contains(path, "*") ||
@@ -451,7 +453,8 @@ class HttpConversation final : public ProtocolSession {
     if (!rows.is_list() || rows.as_list().empty()) return false;
     const bool awaits_rows =
         settings_.workload == "exactly_once" || settings_.workload == "delivery";
-    if (awaits_rows && !path.starts_with("data.")) return true;
+    const bool has_shrunk = rows.as_list().size() < settings_.run->max_page_rows;
+    if (awaits_rows && !has_shrunk && !path.starts_with("data.")) return true;
     throw ProtocolError(fmt::format(
         "expected field `{}` without errors beside it, since rows may be missing, but got {}", path,
         shown_body(body)));

@@ -12,6 +12,8 @@ granted, seen, values = collections.Counter(), collections.Counter(), {}
 def route(method, path, body):
     with lock:
         if method == "GET":
+            if mode.startswith("proxy") and path in values and granted[path] % 5 == 4:
+                return 404, b"404 page not found"
             if mode.startswith("forgets") and granted[path] % 5 == 4:
                 values.pop(path, None)
             if path not in values and mode.endswith("404"):

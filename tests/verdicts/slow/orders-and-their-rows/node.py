@@ -1,4 +1,5 @@
 """An idempotent API for orders. The mode says what becomes of every fifth one, or of the list."""
+import itertools
 import os
 import sys
 import time
@@ -9,6 +10,7 @@ mode, was_restarted = sys.argv[1], os.path.exists("journal")
 journal = open("journal", "a+", buffering=1)
 journal.seek(0)
 rows = {int(line): "paid" for line in journal}
+reads = itertools.count()
 
 
 def place(order):
@@ -47,6 +49,8 @@ def route(method, path, order):
         has_more = start + 5 < len(listed)
         return 200, {"rows": listed[start:start + 5],
                      "next": f"/orders?from={start + 5}" if has_more else None}
+    if mode == "partial" and was_restarted and next(reads) > 2:
+        return 200, {"rows": listed[::2], "errors": ["shard 2 timed out"]}
     has_errors = mode == "errors" and was_restarted
     return 200, {"rows": listed, "errors": ["database unavailable"] if has_errors else []}
 

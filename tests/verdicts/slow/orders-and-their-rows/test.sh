@@ -13,6 +13,9 @@ run 0 stuck
 expect_output 'never took effect, and retries after healing were declined as still in progress'
 # Errors beside a list do not make it an outage.
 run 0 errors
+# A list that has shrunk beside its errors shows no loss.
+faultrig run --plan plan.toml --set target.mode=partial >output.txt 2>&1 || [ $? = 2 ] || fail 'a partial list is invalid'
+expect_no_output 'INVALID'
 run 2 errors -w set
 expect_output 'without errors beside it'
 expect_exit 2 faultrig run ./target.toml --faults none --duration 1s --set target.mode=fails
