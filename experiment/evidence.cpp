@@ -511,7 +511,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
   std::optional<ServiceRecord> got;
   if (record.ready && record.main_ended) {
     got = measure_service(history.operations(), record.faults, whole_since(record),
-                          *record.main_ended, codec);
+                          *record.main_ended, codec, record.plan.workload);
     Verdict service = check_service(*got, record, history.operations());
     doubt_rejected_writes(history.operations(), record, service);
     const std::string little = why_too_little(*got, history.operations(), record);

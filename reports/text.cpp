@@ -250,7 +250,8 @@ std::map<std::string, OutcomeCounts> count_outcomes(std::span<const Operation> o
 std::vector<std::string> frequent_errors(std::span<const Operation> operations) {
   struct Group {
     std::size_t count = 0;
-    std::string text;  // as it came while all are the same, else without its numbers
+    std::string text;     // the first one
+    bool varies = false;  // in its numbers
   };
   std::map<std::string, Group> groups;
   for (const Operation& operation : operations) {
@@ -265,7 +266,7 @@ std::vector<std::string> frequent_errors(std::span<const Operation> operations) 
         shown(error.substr(0, kept) + without_numbers(error.substr(kept)), longest_error);
     Group& group = groups[plain];
     if (++group.count == 1) group.text = text;
-    if (group.text != text) group.text = plain;
+    group.varies = group.varies || group.text != text;
   }
   std::vector<Group> sorted;
   for (const auto& [plain, group] : groups) sorted.push_back(group);
@@ -273,7 +274,8 @@ std::vector<std::string> frequent_errors(std::span<const Operation> operations) 
                    [](const Group& a, const Group& b) { return a.count > b.count; });
   std::vector<std::string> lines;
   for (std::size_t i = 0; i < sorted.size() && i < shown_errors; ++i) {
-    lines.push_back(fmt::format("{} x {}", sorted[i].count, sorted[i].text));
+    lines.push_back(fmt::format("{} x {}{}", sorted[i].count, sorted[i].text,
+                                sorted[i].varies ? " (numbers vary)" : ""));
   }
   if (sorted.size() > shown_errors) {
     lines.push_back(fmt::format("and {} with other errors", [&] {

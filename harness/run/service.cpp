@@ -8,6 +8,7 @@
 #include "checkers/strings.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/node/message.hpp"
+#include "harness/run/update_recovery.hpp"
 #include "harness/stored_fields.hpp"
 
 namespace faultrig {
@@ -68,8 +69,9 @@ bool FaultWindows::contains(Time time) const {
 
 ServiceRecord measure_service(std::span<const Operation> operations,
                               std::span<const FaultRecord> faults, Time begun, Time ended,
-                              const ClientCodec& codec) {
+                              const ClientCodec& codec, std::string_view workload) {
   ServiceRecord service;
+  ConfirmedRepeats repeats(workload);
   const FaultWindows windows(faults);
   const auto length = std::chrono::floor<std::chrono::seconds>(std::max(ended - begun, Time{}));
   const auto seconds = static_cast<std::size_t>(std::max<std::int64_t>(length.count(), 1));
@@ -90,7 +92,7 @@ ServiceRecord measure_service(std::span<const Operation> operations,
     if (operation.outcome == Outcome::fail && is_answered(operation) && at >= windows.first()) {
       ++kind.declined_after_first_fault;
     }
-    if (operation.outcome != Outcome::ok) continue;
+    if (repeats.contains_next(operation) || operation.outcome != Outcome::ok) continue;
     ++kind.ok;
     if (at >= windows.first()) ++kind.after_first_fault;
     if (windows.contains(at)) ++kind.under_faults;

@@ -61,9 +61,10 @@ class FaultWindows {
 };
 
 // Computes the counts. The main phase lasts from `begun` to `ended`. `codec` identifies updates.
+// A copy of an accepted request of `workload` is no update, since it changes nothing.
 ServiceRecord measure_service(std::span<const Operation> operations,
                               std::span<const FaultRecord> faults, Time begun, Time ended,
-                              const ClientCodec& codec);
+                              const ClientCodec& codec, std::string_view workload = "");
 
 // The names of the verdict's statistics that show `served_seconds`, as in "27 of 30".
 inline constexpr std::string_view seconds_with_update = "seconds with an update";

@@ -263,7 +263,7 @@ TEST(Errors, AreCountedByWhatTheySay) {
   operations[6].error = std::string(70, 'c');
   operations[7].error = "d\033[2J";
   EXPECT_EQ(frequent_errors(operations),
-            (std::vector<std::string>{"3 x b: had #", "2 x a: no leader is known",
+            (std::vector<std::string>{"3 x b: had 7 (numbers vary)", "2 x a: no leader is known",
                                       "1 x " + std::string(70, 'c'), "and 1 with other errors"}));
   EXPECT_TRUE(frequent_errors({}).empty());
 }

@@ -45,6 +45,17 @@ TEST(Service, CountsTheSecondsInWhichAnUpdateSucceeded) {
   EXPECT_EQ(measured({}).served_seconds, 0u);
 }
 
+TEST(Service, ACopyOfAnAcceptedRequestIsNoUpdate) {
+  const std::vector<Operation> adds = {operation_at("add", 600), operation_at("add", 2'600)};
+  const auto successes = [&](const char* workload) {
+    return measure_service(adds, {}, milliseconds(500), milliseconds(4'700), FakeCodec(), workload)
+        .kinds.at("add")
+        .ok;
+  };
+  EXPECT_EQ(successes("exactly_once"), 1u);
+  EXPECT_EQ(successes("counter"), 2u);
+}
+
 TEST(Service, TellsWhatSucceededSinceTheFirstFaultAndUnderFaults) {
   const ServiceRecord service = measured(
       {operation_at("write", 900), operation_at("write", 1'500), operation_at("write", 2'100),
