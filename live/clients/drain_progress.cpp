@@ -98,16 +98,28 @@ std::string unmerged_count_query(const std::string& sql, SqlDialect dialect) {
 std::string numeric_columns_query(const std::string& sql) {
   static const LogExpression total(R"(\b(count|sum)\s*\()");
   static const LogExpression position(
-      R"([<>]=?\s*(coalesce\s*\(\s*)?\(\s*select\b|\w\.\w+\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\.\w)");
+      R"(([<>]=?|!=|distinct\s+from)\s*(coalesce\s*\(\s*)?\(\s*select\b|)"
+      R"(\w\.\w+\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\.\w)");
+  static const LogExpression two_columns(
+      R"(\w\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\s*($|[;)]|\s(and|or|order|group|limit)\b))");
+  // A stuck job's retries and times change without any progress.
+  static const LogExpression not_progress(R"(attempt|retr|tries|fail|\bnow\b|current_|localtime)");
   const std::string text = strings::lower_case(sql);
-  if (!total.matches_line(text) && !position.matches_line(text)) return "";
+  const bool may_mislead = not_progress.matches_line(text);
+  const bool has_position =
+      position.matches_line(text) || (!may_mislead && two_columns.matches_line(text));
+  if (!total.matches_line(text) && !has_position) return "";
   std::vector<std::string> tables;
   for (const std::string& table : filtered_tables(sql)) tables.push_back(bare_name(table));
   return fmt::format(
-      "SELECT table_name, column_name FROM information_schema.columns WHERE lower(table_name) IN "
-      "('{}') AND data_type IN ('smallint', 'int', 'integer', 'bigint', 'numeric', 'decimal', "
+      "SELECT table_name, column_name, data_type FROM information_schema.columns WHERE "
+      "lower(table_name) IN "
+      "('{}') AND data_type IN ({}'smallint', 'int', 'integer', 'bigint', 'numeric', 'decimal', "
       "'real', 'float', 'double', 'double precision')",
-      fmt::join(tables, "', '"));
+      fmt::join(tables, "', '"),
+      has_position && !may_mislead
+          ? "'timestamp', 'datetime', 'timestamp with time zone', 'timestamp without time zone', "
+          : "");
 }
 
 std::string column_sums_query(const std::string& sql, const Value::List& columns) {
@@ -117,15 +129,19 @@ std::string column_sums_query(const std::string& sql, const Value::List& columns
   for (const std::string& table : filtered_tables(sql)) {
     for (const Value& row : columns) {
       const Value::List& fields = row.as_list();
-      if (fields.size() != 2 || !std::ranges::all_of(fields, &Value::is_string)) continue;
+      if (fields.size() < 2 || !std::ranges::all_of(fields, &Value::is_string)) continue;
       const std::string& column = fields[1].as_string();
       if (strings::lower_case(fields[0].as_string()) != bare_name(table) ||
           std::ranges::count(names, strings::lower_case(column)) == 0) {
         continue;
       }
       const std::string quoted = '"' + column + '"';
-      sums.push_back(fmt::format("(SELECT sum(t.{}) FROM {} AS t)",
-                                 strings::contains(sql, quoted) ? quoted : column, table));
+      const bool is_time = fields.size() > 2 && strings::contains(fields[2].as_string(), "time");
+      sums.push_back(fmt::format(
+          fmt::runtime(is_time
+                           ? "(SELECT min(t.{0}) FROM {1} AS t), (SELECT max(t.{0}) FROM {1} AS t)"
+                           : "(SELECT sum(t.{0}) FROM {1} AS t)"),
+          strings::contains(sql, quoted) ? quoted : column, table));
     }
   }
   return sums.empty() ? "" : fmt::format("SELECT {}", fmt::join(sums, ", "));

@@ -45,11 +45,11 @@ std::string unmerged_count_query(const std::string& sql, SqlDialect dialect);
 // A query that compares a total with count() or sum(), or a position with another, may return the
 // same ID while that catches up. Its progress then shows only in the columns that it names.
 //
-// Returns a query for the table and name of each numeric column that it could name, or an empty
-// string if it has no such comparison.
+// Returns a query for the table, name and type of each numeric column that it could name, or an
+// empty string if it has no such comparison. A position may also be a timestamp.
 std::string numeric_columns_query(const std::string& sql);
-// Takes the result of that query. Returns one for the sums of the columns that `sql` does name, or
-// an empty string if there is none.
+// Takes the result of that query. Returns one for the sums, or the ranges of times, of the columns
+// that `sql` does name, or an empty string if there is none.
 std::string column_sums_query(const std::string& sql, const Value::List& columns);
 
 }  // namespace faultrig::live

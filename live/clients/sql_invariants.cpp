@@ -170,7 +170,7 @@ class SqlInvariantWatch final : public RunObserver {
             "{} rejected invariant `{}` in {} of its checks, first with: {}", query.node,
             query.invariant.name, query.late_rejections, query.late_rejection));
       }
-      if (!query.empty_tables.empty() && query.unseen_tables.empty()) {
+      if (!query.empty_tables.empty() && query.unseen_tables.empty() && !query.has_returned_rows) {
         record.warnings.push_back(fmt::format(
             "invariant `{}` may have had nothing to check, since {}`{}` had no rows at the end{}",
             query.invariant.name, query.is_eventual ? "it never returned a row and " : "",
@@ -249,6 +249,7 @@ class SqlInvariantWatch final : public RunObserver {
     Time due{};
     bool is_in_flight = false, has_worked = false, has_held_at_end = false;
     bool has_returned_rows = false;
+    std::size_t repeats = 0;        // how often it had to hold again, because another one drained
     bool has_kept_one_row = false;  // every result has had one row, even that before the load
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
@@ -452,8 +453,10 @@ class SqlInvariantWatch final : public RunObserver {
     if (!rows->as_list().empty() &&
         grades_every_row(query.code, rows->as_list().front(), query.invariant.is_eventual)) {
       throw query.invariant.place.error(
-          fmt::format("invariant `{}` returns true or false for every row", query.invariant.name),
-          "select only the offending rows, with WHERE or HAVING");
+          fmt::format("invariant `{}` seems to return true or false for every row",
+                      query.invariant.name),
+          "select only the offending rows, with WHERE or HAVING; if a view does that already, "
+          "select no condition or CASE");
     }
     query.has_worked = true;
     query.has_kept_one_row = is_one_row && (is_initial || query.has_kept_one_row);
@@ -472,6 +475,7 @@ class SqlInvariantWatch final : public RunObserver {
     }
     if (query.is_eventual && !is_final) return;
     ++results_;
+    if (query.is_eventual && query.violation && rows->as_list().empty()) reopen_drained_queries();
     query.violation.reset();
     query.has_held_at_end = is_final && rows->as_list().empty();
     query.awaits_past =
@@ -500,6 +504,21 @@ class SqlInvariantWatch final : public RunObserver {
         {},
         driver_->now(),
         query.node};
+  }
+
+  // One stage of a pipeline has drained, perhaps into a later one that was empty until then.
+  void reopen_drained_queries() {
+    if (has_deadline_ && driver_->now() + 2 * invariant_interval > *final_since_ + settle_) return;
+    for (Query& query : queries_) {
+      if (!query.invariant.is_eventual || !query.has_held_at_end ||
+          query.repeats++ >= queries_.size())
+        continue;
+      query.has_held_at_end = false;
+      query.drain = {};
+      query.due = {};
+      query.last_progress = driver_->now();
+      query.hides_progress = !has_deadline_;  // until a result shows its size
+    }
   }
 
   static void look_for_expired_rows(Query& query) {

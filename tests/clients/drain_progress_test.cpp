@@ -39,11 +39,18 @@ TEST(DrainProgress, only_the_named_columns_of_a_total_are_watched) {
 }
 
 TEST(DrainProgress, a_position_that_catches_up_is_watched) {
-  for (const char* sql : {"SELECT name FROM p WHERE pos < (SELECT max(id) FROM jobs)",
-                          "SELECT p.name FROM p, s WHERE p.pos <> s.head"}) {
+  for (const char* sql :
+       {"SELECT name FROM p WHERE pos < (SELECT max(id) FROM jobs)",
+        "SELECT name FROM p WHERE pos != (SELECT max(id) FROM jobs)",
+        "SELECT name FROM p WHERE pos < head", "SELECT p.name FROM p, s WHERE p.pos <> s.head"}) {
     EXPECT_NE(numeric_columns_query(sql), "") << sql;
   }
   EXPECT_EQ(numeric_columns_query("SELECT id FROM jobs WHERE attempts < max_attempts"), "");
+  EXPECT_EQ(numeric_columns_query("SELECT id FROM jobs WHERE due < current_timestamp"), "");
+  const std::string by_time = "SELECT name FROM p WHERE upto < (SELECT max(created) FROM jobs)";
+  EXPECT_NE(numeric_columns_query(by_time).find("'datetime'"), std::string::npos);
+  EXPECT_EQ(column_sums_query(by_time, {Value::list({"p", "upto", "datetime"})}),
+            "SELECT (SELECT min(t.upto) FROM p AS t), (SELECT max(t.upto) FROM p AS t)");
 }
 
 TEST(DrainProgress, merged_rows_are_counted_before_they_are_merged) {
