@@ -253,9 +253,16 @@ void warn_of_idle_nodes(JudgedRun& run) {
   std::set<std::string> working;
   std::map<std::string, std::vector<const Operation*>> errors;
   for (const Operation& one : run.history.operations()) {
-    const int status = http_status_in(one.error.value_or(""));
-    if (one.outcome == Outcome::ok || status / 100 == 3) working.insert(one.node);
-    if (status >= 500) errors[one.node].push_back(&one);
+    const std::string error = one.error.value_or("");
+    const int status = http_status_in(error);
+    // Other protocols and client programs have no status.
+    const bool is_response = status == 0 && one.error && !transport_failure_of(error) &&
+                             !is_timeout(error) && error_prefix(error) != cut_off_word;
+    const bool is_regular = defers_request(error) || error_prefix(error) == "precondition-failed" ||
+                            error_prefix(error) == "txn-conflict";
+    if (one.outcome == Outcome::ok || status / 100 == 3 || (is_response && is_regular))
+      working.insert(one.node);
+    if (status >= 500 || is_response) errors[one.node].push_back(&one);
   }
   for (const auto& [node, failed] : errors) {
     if (working.contains(node) || failed.size() < min_errors) continue;

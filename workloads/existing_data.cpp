@@ -256,15 +256,23 @@ class WithoutExistingData final : public ForwardingCodec {
         data_->offset += offset_step;
     }
     if (!data_->is_shifted(key)) return value;
-    return is_between(value, data_->offset, data_->offset + data_->highest_written)
-               ? Value(value.as_integer() - data_->offset)
-               : Value();
+    if (is_between(value, data_->offset, data_->offset + data_->highest_written)) {
+      has_read_own_value_ = true;
+      return value.as_integer() - data_->offset;
+    }
+    // A cache and its database may each have an old value, but old data does not keep changing. A
+    // wrong field may, and then no read returns what was written.
+    constexpr std::size_t max_old_values = 2;
+    std::set<Value>& old = old_values_[{node_, key}];
+    if (old.size() < max_old_values) old.insert(value);
+    return has_read_own_value_ && !old.contains(value) ? value : Value();
   }
 
   std::shared_ptr<ExistingData> data_;
   mutable std::string node_;                   // of the reply that is being read
   mutable std::int64_t possible_updates_ = 0;  // sent with the offset, and not known to have failed
-  mutable bool was_value_rejected_ = false;
+  mutable bool was_value_rejected_ = false, has_read_own_value_ = false;
+  mutable std::map<std::pair<std::string, Value>, std::set<Value>> old_values_;  // by node and key
 };
 
 // What is dequeued before the first enqueue was there before. That also shows how the empty queue

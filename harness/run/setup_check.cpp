@@ -110,6 +110,17 @@ bool has_moved(const Event& event) {
   return (status == 301 || status == 308) && strings::contains(error, "redirected to /");
 }
 
+// A read of the path that writes use finds nothing until one has been accepted, and has spread.
+bool is_unwritten_key(const Event& event, const Options& client) {
+  const auto path_of = [&](const char* request) {
+    const std::string text = client.text(request, "");
+    const std::size_t begin = std::min(text.find('/'), text.size());
+    return text.substr(begin, text.find_first_of(" ?", begin) - begin);
+  };
+  return event.f == "read" && http_status_in(event.error.value_or("")) == 404 &&
+         path_of("read") == path_of("write");
+}
+
 bool is_clear_mistake(const Event& event) {
   return kind_of_failure(event) >= FailureKind::refused || is_invalid_statement(event);
 }
@@ -259,6 +270,8 @@ std::string advice_on_error(const std::string& error, const std::string& operati
                             const Options& client) {
   const bool is_http = uses_templates(client);
   std::string advice = general_advice(error, operation, is_http);
+  if (client.has("command"))
+    advice = strings::replace_all(advice, "`client.protocol`", "the client program");
   const std::string text = is_http ? client.text(operation, "") : "";
   const bool goes_to_service = text.find(':') < text.find(' ');  // as in "db: SELECT ..."
   constexpr std::string_view general_key = "client.answer";
@@ -389,6 +402,7 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
     errors.last = event;
   }
   if (kind.has_worked || failure == FailureKind::unavailable) return;
+  if (workload_ == "fencing" && is_unwritten_key(event, client_)) return;
   // A read that has returned an empty list has the right path and credentials.
   if (kind.has_succeeded && failure == FailureKind::refused) return;
   kind.is_suspect = true;
@@ -507,7 +521,8 @@ void SetupCheck::conclude(RunRecord& record) {
     const bool has_lasted = rejections.last.time - rejections.first >= short_timeout_;
     if (is_always_rejected(kind) && (is_evident(kind) || has_lasted)) reject_request(rejections);
     // With fast clocks, the whole run may be over before a server has warmed up.
-    if (!first_success_ && kind.gateway_errors.count >= min_rejections &&
+    const int min_errors = first_success_ ? rejections_of_any_node : min_rejections;
+    if (!kind.has_succeeded && kind.gateway_errors.count >= min_errors &&
         clock_speed(record.plan) == 1) {
       reject_request(kind.gateway_errors);
     }

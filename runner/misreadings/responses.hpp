@@ -203,8 +203,8 @@ std::string explain_by_constant_column(const InvalidRun& run);
 // Returns advice if no update had a visible effect and its request suggests why, and otherwise "".
 // See wrong_requests.cpp.
 std::string explain_by_unseen_updates(const InvalidRun& run);
-// Returns advice if two fields of a request are each named after the other's placeholder, and
-// otherwise "".
+// Returns advice if two fields of a request are each named after the other's placeholder, or a
+// lock's two paths disagree about their order, and otherwise "".
 std::string explain_by_swapped_placeholders(const InvalidRun& run);
 // Returns advice if an SQL request has a BEGIN without a COMMIT, and otherwise "".
 std::string explain_by_open_transaction(const InvalidRun& run);

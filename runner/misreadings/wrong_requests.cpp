@@ -110,6 +110,15 @@ std::string explain_by_unseen_updates(const InvalidRun& run) {
 }
 
 std::string explain_by_swapped_placeholders(const InvalidRun& run) {
+  const auto has_in = [&](const char* f, const char* order) {
+    return strings::contains(run.client().text(f, ""), order);
+  };
+  if (run.record().plan.workload == "lock" &&
+      ((has_in("acquire", "/{key}/{owner}") && has_in("release", "/{owner}/{key}")) ||
+       (has_in("acquire", "/{owner}/{key}") && has_in("release", "/{key}/{owner}")))) {
+    return "the paths of `client.acquire` and `client.release` have {key} and {owner} in opposite "
+           "orders; check both";
+  }
   for (const auto& [f, responses] : run.responses()) {
     const auto placeholders = placeholders_by_name(run.client().text(f, ""));
     for (const auto& [name, placeholder] : placeholders) {

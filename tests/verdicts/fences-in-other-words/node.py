@@ -21,6 +21,8 @@ def route(method, path, body):
             if path not in values and mode.endswith("zero"):
                 return 200, 0
             return 200, str(values[path]) if path in values else None
+        if mode == "no-writes-404" and method == "PUT":
+            return 503, "null value in column token"
         if mode == "wedges" and granted.total() > 30:
             return 409, "locked"
         if method == "POST":

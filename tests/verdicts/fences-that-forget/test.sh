@@ -11,3 +11,6 @@ run 1 forgets-zero
 run 3 keeps-404 --set 'client.read=GET /wrong/{key}' --settle 1s
 run 1 correct --set 'client.write=PUT /{key} {"fence": {token}, "value": {value}}'
 expect_output 'No write was ever declined'
+# Reads rightly find nothing if no write works.
+run 3 no-writes-404 --settle 1s
+expect_output 'Setup error: the .write. request'
