@@ -10,7 +10,7 @@ mode, was_restarted = sys.argv[1], os.path.exists("journal")
 journal = open("journal", "a+", buffering=1)
 journal.seek(0)
 rows = {int(line): "paid" for line in journal}
-reads = itertools.count()
+reads, quota = itertools.count(), len(rows) + 10
 
 
 def place(order):
@@ -36,7 +36,7 @@ def route(method, path, order):
             return 429, "too many requests in flight"
         if mode == "replays" and was_restarted or mode == "stops" and len(rows) > 20:
             return (200, {}) if order in rows else (500, "no connection")
-        if mode == "quota" and len(rows) > 50 and order not in rows:
+        if mode == "quota" and was_restarted and len(rows) > quota and order not in rows:
             return 402, "quota exceeded"
         if mode == "plan" and len(rows) > 90 and order not in rows:
             return 402, "upgrade your plan"
