@@ -249,10 +249,10 @@ class SqlInvariantWatch final : public RunObserver {
     Time due{};
     bool is_in_flight = false, has_worked = false, has_held_at_end = false;
     bool has_returned_rows = false;
-    std::size_t repeats = 0;        // how often it had to hold again, because another one drained
     bool has_kept_one_row = false;  // every result has had one row, even that before the load
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
+    std::size_t repeats = 0;  // how often it had to hold again, because another one drained
     std::string late_rejection = {};
     std::string data_error = {};  // the first that hid the result of one that must always hold
     DrainProgress drain = {};     // of an eventual one, after healing
