@@ -32,12 +32,15 @@ class KnownBug:
     pattern: str = ""
     needs_unsynced_reads: bool = False
     needs_uncommitted_transaction: bool = False
+    needs_stranded_jobs: bool = False
 
     def matches(self, system: str, finding: Finding) -> bool:
         is_ours = system in self.systems and finding.checker in self.checkers
         if self.needs_unsynced_reads and not finding.is_from_unsynced_reads:
             return False
         if self.needs_uncommitted_transaction and not finding.has_uncommitted_transaction:
+            return False
+        if self.needs_stranded_jobs and not finding.lacks_only_stranded_jobs:
             return False
         return is_ours and bool(re.search(self.pattern, finding.reason))
 

@@ -20,6 +20,7 @@ from pathlib import Path
 from catalog import SOURCES, BuildError, System, build, build_times, fingerprint
 from catalog import read_known_bugs, read_systems
 from outcomes import Journal, Outcome, delete_valid_runs, read_outcome
+from procrastinate_logs import lacks_only_stranded_jobs
 from summary import has_alarm, summary
 from unsynced_reads import is_explained_by_unsynced_reads
 from zookeeper_logs import has_uncommitted_transaction
@@ -179,6 +180,14 @@ def note_uncommitted_transactions(outcome: Outcome, options: argparse.Namespace)
     ]
 
 
+def note_stranded_jobs(outcome: Outcome, options: argparse.Namespace) -> None:
+    step = options.output / outcome.folder
+    outcome.findings = [
+        replace(one, lacks_only_stranded_jobs=lacks_only_stranded_jobs(step / one.folder))
+        for one in outcome.findings
+    ]
+
+
 def positive(text: str) -> int:
     if int(text) <= 0:
         raise argparse.ArgumentTypeError("must be positive")
@@ -245,6 +254,8 @@ def main() -> int:
             note_unsynced_reads(outcome, options)
     for outcome in results.get("zookeeper", []):
         note_uncommitted_transactions(outcome, options)
+    for outcome in results.get("procrastinate", []):
+        note_stranded_jobs(outcome, options)
     print(summary(results, bugs, measurement.broken, options.output))
     outcomes = [outcome for some in results.values() for outcome in some]
     if has_alarm(outcomes, bugs):

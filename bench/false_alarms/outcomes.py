@@ -23,6 +23,7 @@ class Finding:
     runs: int = 1
     is_from_unsynced_reads: bool = False
     has_uncommitted_transaction: bool = False
+    lacks_only_stranded_jobs: bool = False
 
 
 @dataclass

@@ -170,6 +170,26 @@ class Driver(unittest.TestCase):
         self.assertFalse(has_one(whole, whole, shorter))
         self.assertFalse(has_one([first, second], shorter, shorter))
 
+    def test_a_stranded_job_explains_no_other_missing_request(self) -> None:
+        module = runpy.run_path(str(SOURCES / "procrastinate_logs.py"))
+        (self.folder / "nodes/worker-1").mkdir(parents=True)
+        (self.folder / "nodes/worker-1/log.txt").write_text(
+            "INFO:Starting job tasks.ship[7](number=1)\nINFO:Starting job tasks.ship[8](number=2)\n"
+            "ERROR:asyncio:\nfuture: <Task name='process job tasks.ship[8]'>\n  in run_job\n"
+            "ERROR:asyncio:\nfuture: <Task name='process job tasks.ship[7]'>\n"
+            "  in _persist_job_status\n")
+
+        def is_explained(*shown: int) -> bool:
+            lines = [f'{{"type": "ok", "f": "add", "value": {number}}}' for number in (1, 2)]
+            lines.append(f'{{"type": "ok", "f": "read", "value": {list(shown)}}}')
+            (self.folder / "history.jsonl").write_text("\n".join(lines))
+            return bool(module["lacks_only_stranded_jobs"](self.folder))
+
+        self.assertTrue(is_explained(2))
+        self.assertFalse(is_explained(1))
+        self.assertFalse(is_explained())
+        self.assertFalse(is_explained(1, 2))
+
     def test_a_search_that_ends_early_is_followed_by_another(self) -> None:
         self.script("valid", "valid", "short")
         self.assertEqual(self.measure(), 0)
