@@ -173,13 +173,14 @@ class Driver(unittest.TestCase):
     def test_a_stranded_job_explains_no_other_missing_request(self) -> None:
         module = runpy.run_path(str(SOURCES / "procrastinate_logs.py"))
         (self.folder / "nodes/worker-1").mkdir(parents=True)
-        (self.folder / "nodes/worker-1/log.txt").write_text(
+        log = (
             "INFO:Starting job tasks.ship[7](number=1)\nINFO:Starting job tasks.ship[8](number=2)\n"
-            "ERROR:asyncio:\nfuture: <Task name='process job tasks.ship[8]'>\n  in run_job\n"
+            "ERROR:asyncio:\nfuture: <Task name='process job tasks.ship[8]'>\n  in finish_job\n"
             "ERROR:asyncio:\nfuture: <Task name='process job tasks.ship[7]'>\n"
-            "  in _persist_job_status\n")
+            "  in retry_job\n")
 
-        def is_explained(*shown: int) -> bool:
+        def is_explained(*shown: int, later: str = "") -> bool:
+            (self.folder / "nodes/worker-1/log.txt").write_text(log + later)
             lines = [f'{{"type": "ok", "f": "add", "value": {number}}}' for number in (1, 2)]
             lines.append(f'{{"type": "ok", "f": "read", "value": {list(shown)}}}')
             (self.folder / "history.jsonl").write_text("\n".join(lines))
@@ -189,6 +190,8 @@ class Driver(unittest.TestCase):
         self.assertFalse(is_explained(1))
         self.assertFalse(is_explained())
         self.assertFalse(is_explained(1, 2))
+        self.assertFalse(is_explained(2, later="INFO:Starting worker on all queues"))
+        self.assertFalse(is_explained(2, later="INFO:Job (number=1) ended with status: Success"))
 
     def test_a_search_that_ends_early_is_followed_by_another(self) -> None:
         self.script("valid", "valid", "short")
