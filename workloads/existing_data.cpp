@@ -30,6 +30,7 @@ struct ExistingData {
   Kind kind;
   bool has_templates;
   bool doubts_read_path;
+  bool has_client_program;
   bool has_written = false;  // a write has succeeded
   bool is_unknown = false;   // the first read never succeeded
   bool is_final = false;     // an update has been sent
@@ -182,7 +183,8 @@ class WithoutExistingData final : public ForwardingCodec {
                              : data_->rows.contains(row);
   }
 
-  // Unlike new_part_of, this converts nothing, and leaves a value that another key has got.
+  // Unlike new_part_of, this converts nothing. Nodes of faultrig's own protocol rarely have old
+  // data, so there it leaves a value that another key has got.
   Value without_old_data(const Value& value, const Value& key) const {
     if (data_->kind == DataKind::rows && value.is_list()) {
       Value::List rows = value.as_list();
@@ -193,7 +195,9 @@ class WithoutExistingData final : public ForwardingCodec {
     if (data_->kind == DataKind::count && value.is_integer()) return new_count(value.as_integer());
     if (data_->kind != DataKind::keys || value.is_nil()) return value;
     const bool is_foreign = value.is_integer() && value.as_integer() > data_->highest_written;
-    return data_->has_values || is_foreign || !data_->is_final ? new_value(value, key) : value;
+    const bool may_be_old = is_foreign || !data_->is_final ||
+                            (data_->has_client_program && !data_->plain_keys.contains(key));
+    return data_->has_values || may_be_old ? new_value(value, key) : value;
   }
 
   Value new_part_of(const Value& value, const Value& key) const {
@@ -550,13 +554,14 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
   const std::optional<DataKind> kind = kind_of_data(name);
   if (!kind) return nullptr;
   auto data = std::make_shared<ExistingData>(
-      ExistingData{*kind, facts.has_templates, facts.reads_other_path && kind == DataKind::keys});
+      ExistingData{*kind, facts.has_templates, facts.reads_other_path && kind == DataKind::keys, facts.has_client_program});
   data->offset = offset_of_run(facts.start_second);
   // With two numbers skipped, the IDs of a queue's rows cannot pass for its values.
   if (kind == DataKind::items && facts.has_templates) data->first_unused_element = 1;
   if (!facts.creates_accounts) workload.codec = codec_for(workload, data);
+  const bool reads_new_keys = (facts.has_templates || facts.has_client_program) && name == "register";
   workload.main = clients(std::make_unique<AfterFirstReads>(
-      std::move(workload.main), data, facts, facts.has_templates && name == "register"));
+      std::move(workload.main), data, facts, reads_new_keys));
   return data;
 }
 

@@ -39,6 +39,7 @@ struct ClientFacts {
   // The clients of databases create a bank's accounts, so wrong balances are no mistake in the
   // setup. Their first read only gives the check of transfers its starting point.
   bool creates_accounts = false;
+  bool has_client_program = false;  // like templates, it may front a store with old values
 };
 
 // Adapts an unscripted workload to tolerate old data, and returns the record of what it finds.

@@ -211,6 +211,9 @@ class GuardedValues {
     };
     const bool has_gone_back = previous != nullptr && previous->output == newer.input &&
                                previous->completed_at < read.invoked_at;
+    // A replica may lag, but one of them has the write.
+    missed_by_[&newer].insert(read.node);
+    const bool is_missed_by_all = missed_by_[&newer].size() == nodes_.size();
     if (stale_reads_ == StaleReads::forbidden) {
       findings_.add("stale", object_.key, [&] {
         std::vector<Operation> operations = {newer, read};
@@ -219,7 +222,7 @@ class GuardedValues {
           operations.push_back(*source_of(read)->acquire);
         return Told(words(), std::move(operations));
       });
-    } else if (stale_reads_ == StaleReads::suspicious && (nodes_.size() == 1 || has_gone_back) &&
+    } else if (stale_reads_ == StaleReads::suspicious && (is_missed_by_all || has_gone_back) &&
                !std::exchange(has_doubt_, true)) {
       findings_.leave_open(words() +
                            ", so that write may be lost; set `workload.consistency` to "
@@ -235,6 +238,7 @@ class GuardedValues {
   LatestBegun accepted_;
   std::set<std::string> nodes_;
   std::map<std::string, const Operation*> last_reads_;  // by node
+  std::map<const Operation*, std::set<std::string>> missed_by_;  // nodes, by accepted write
   const Operation* first_unwritten_ = nullptr;
   std::vector<const Operation*> reads_of_writes_;
 };

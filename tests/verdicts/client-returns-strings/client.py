@@ -2,14 +2,16 @@
 import json
 import sys
 
-FORMS = {"numbers": int, "strings": str, "objects": lambda n: {"value": n}, "wrong": lambda n: -n}
-values = {}
+FORMS = {"strings": str, "objects": lambda n: {"value": n}, "wrong": lambda n: -n}
+form = sys.argv[1]
+values = {key: 1 for key in range(2, 1000)} if form.startswith("old-values") else {}
 for line in sys.stdin:
     request = json.loads(line)
     body = request["body"]
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
-    if body["type"] == "write":
-        values[body["key"]] = FORMS[sys.argv[1]](body["value"])
-    else:
-        reply["value"] = values.get(body.get("key"))
+    key = 0 if form == "one-key" else body.get("key")
+    if body["type"] != "write":
+        reply["value"] = values.get(key)
+    elif form != "old-values-lossy" or body["msg_id"] % 3:
+        values[key] = FORMS.get(form, int)(body["value"])
     print(json.dumps({"src": request["dest"], "dest": request["src"], "body": reply}), flush=True)

@@ -8,3 +8,9 @@ for form in strings objects; do
   run 2 $form
   expect_output "got back only $form"
 done
+
+# Nor are small values that later keys had before the run. Lost and misplaced writes still show.
+run 0 old-values
+expect_output 'a key had a value before any write'
+run 1 old-values-lossy
+run 1 one-key

@@ -8,6 +8,13 @@ expect_output 'reads returned a value that was written'
 run 1 fails-late
 run 2 drops-half
 run 0 drops-half --set workload.consistency=eventual
+
+# Lagging replicas do not explain a write that every node misses.
+apis() { expect_exit "$1" faultrig run ./apis.toml --faults none --duration 2s --rate 200 --clients 4 --set "target.mode=$2"; }
+apis 0 correct
+apis 2 drops-half
+expect_output 'that write may be lost'
+
 sed -i '1i consistency = ["linearizable"]' target.toml
 run 0 correct
 run 1 drops-half
