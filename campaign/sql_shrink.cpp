@@ -249,7 +249,7 @@ class SqlShrinker {
   SqlReplayResult play(const SqlSchedule& schedule, bool recreate) {
     SqlReplayResult played = play_(schedule, recreate);
     ++result_.plays;
-    if (!played.is_complete) ++result_.blocked;
+    if (!played.is_complete || played.has_avoided_wait) ++result_.blocked;
     return played;
   }
 

@@ -33,7 +33,7 @@ struct SqlShrinkInput {
 struct SqlShrinkResult {
   std::optional<SqlReproduction> found;  // nothing if no order showed the anomaly
   int plays = 0;                         // how many orders of statements were executed
-  int blocked = 0;                       // how many of them blocked on a lock
+  int blocked = 0;                       // how many of them were ended or changed by a lock
 };
 
 // Searches for a minimal sequence of statements that shows the anomaly; `play` executes each

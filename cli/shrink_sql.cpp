@@ -43,6 +43,7 @@ struct SqlRunToShrink {
   const Transcript& transcript;
   const NotIsolated& evidence;
   std::chrono::milliseconds budget;
+  std::string server_args;  // those that the server itself does not list
 
   ExitCode shrink_each_anomaly(const SqlReplayFunction& play) const {
     using std::chrono::steady_clock;
@@ -50,11 +51,12 @@ struct SqlRunToShrink {
     const auto end = steady_clock::now() + budget;
     std::set<std::string> names;
     std::string first_script;
+    bool has_met_locks = false;
     auto left = std::ssize(evidence.anomalies);
     for (const NotIsolated::Anomaly& anomaly : evidence.anomalies) {
       const auto start = steady_clock::now();
       const Cancellation share = interruption.cancellation().with_budget((end - start) / left--);
-      const SqlShrinkResult result = shrink_sql(
+      SqlShrinkResult result = shrink_sql(
           {run.history.operations(), transcript, anomaly, *isolation_from(evidence.level)}, play,
           share);
       const std::string effort =
@@ -62,6 +64,7 @@ struct SqlRunToShrink {
                       std::chrono::duration<double>(steady_clock::now() - start).count(),
                       share.is_requested() ? "; " + share.reason().why : "");
       if (result.found) {
+        if (!server_args.empty()) result.found->play.settings.push_back(server_args);
         std::string name = result.found->anomaly.name;
         while (!names.insert(name).second) name += "-2";
         const std::string stem = folder / sql_scripts_folder / name;
@@ -72,14 +75,18 @@ struct SqlRunToShrink {
                    visible_line(fs::proximate(stem).string()), extensions);
         if (first_script.empty()) first_script = sql_script(*result.found, transcript.sql());
       } else {
-        fmt::print("{}: no order of the statements reproduced it ({}; {} waited for a lock)\n",
+        fmt::print("{}: no order of the statements reproduced it ({}; a lock prevented {})\n",
                    anomaly_title(anomaly), effort, result.blocked);
       }
+      has_met_locks = has_met_locks || result.blocked > 0;
       std::fflush(stdout);
       if (share.is_by_signal()) return ExitCode::interrupted;
     }
     if (first_script.empty()) {
       fmt::print("It may need a fault, replication lag, or a race within a single statement.\n");
+      if (has_met_locks) {
+        fmt::print("It may also need a statement that waits for a lock, which `shrink` skips.\n");
+      }
       std::fflush(stdout);
       return ExitCode::unknown;
     }
@@ -105,7 +112,9 @@ std::optional<ExitCode> shrink_sql_run(const StoredRun& stored, const ShrinkFlag
   for (const Verdict& verdict : run.judgement.verdicts) {
     const auto* evidence = std::get_if<NotIsolated>(&verdict.evidence);
     if (verdict.validity != Validity::invalid || evidence == nullptr || !transcript) continue;
-    const SqlRunToShrink work{flags, folder, run, *transcript, *evidence, budget};
+    const std::string args =
+        transcript->sql().protocol == "mysql" ? stored.plan.target_options.text("args", "") : "";
+    const SqlRunToShrink work{flags, folder, run, *transcript, *evidence, budget, args};
     return with_sql_cluster(
         stored, {.program = flags.program, .quiet = true},
         [&](const SqlReplayFunction& play) { return work.shrink_each_anomaly(play); });

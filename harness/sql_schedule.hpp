@@ -61,7 +61,9 @@ struct SqlReplayResult {
   std::vector<std::string> tables;
   std::vector<std::string> schema;
   std::vector<ReplayedStatement> statements;
-  std::vector<Event> history;  // the process of a transaction is its index
+  std::vector<Event> history;              // the process of a transaction is its index
+  std::vector<std::string> settings = {};  // of the server, which may affect isolation
+  bool has_avoided_wait = false;           // a statement was put off, because it would have waited
 };
 
 // Replays a schedule against the database. With `recreate` the tables are created anew, as a script

@@ -52,6 +52,9 @@ std::string script_preface(const SqlReproduction& found, const SqlSetup& setup,
                             setup.isolation.empty() ? "the default isolation level"
                                                     : "isolation level " + setup.isolation));
   if (!setup.server.empty()) text += paragraph("Server: " + setup.server);
+  if (!found.play.settings.empty()) {
+    text += paragraph(fmt::format("Settings: {}", fmt::join(found.play.settings, ", ")));
+  }
   text += paragraph(fmt::format("These statements showed it in {} of {} tries.", found.failures,
                                 found.repetitions));
   text += fmt::format("{0}\n{0} Why the results are wrong:\n", mark);
@@ -131,6 +134,12 @@ step() {
   [ $# -lt 3 ] && [[ $got != *ERROR* ]] && return
   echo "        -> ${got:-no rows}"
   if [ $# -eq 3 ] && { [ "$got" = "$3" ] || [[ $3 = ERROR && $got = *ERROR* ]]; }; then return; fi
+  # A correct server may reject a statement because of the other sessions, but for no other reason.
+  local conflict='ERROR(:  | [0-9]+ \()(40...|23...|21000|55P03)|ERROR (1020|1180|1205) '
+  if [[ $got = *ERROR* && ! $got =~ $conflict ]]; then
+    echo "Cannot run: this error is not a conflict between transactions."
+    exit 2
+  fi
   echo "Not reproduced: this response differs from the one in the anomaly."
   exit 0
 }
@@ -196,10 +205,12 @@ std::string sql_shell_script(const SqlReproduction& found, const SqlSetup& setup
           fmt::format("[{}]={}", names[i], bash_string(found.schedule.transactions[i].node)));
     }
   }
-  text += is_postgres ? "client=(psql --no-psqlrc --no-align --tuples-only \"$@\")\n"
-                        "marker='\\echo end-of-response'\n"
-                      : "client=(mysql \"$@\" --batch --force --unbuffered --skip-column-names)\n"
-                        "marker=\"SELECT 'end-of-response';\"\n";
+  text +=
+      is_postgres
+          ? "client=(psql --no-psqlrc --no-align --tuples-only --set VERBOSITY=verbose \"$@\")\n"
+            "marker='\\echo end-of-response'\n"
+          : "client=(mysql \"$@\" --batch --force --unbuffered --skip-column-names)\n"
+            "marker=\"SELECT 'end-of-response';\"\n";
   text += fmt::format("declare -A node=({})\n{}", fmt::join(nodes, " "), shell_script_functions);
   text += fmt::format("prepare {}\n", bash_string(drop_statement(found.play)));
   for (const std::string& statement : found.play.schema) {

@@ -21,7 +21,8 @@ struct SqlReproduction {
 // Returns the statements to type by hand, with each one's session and result in comments.
 std::string sql_script(const SqlReproduction& found, const SqlSetup& setup);
 // Returns a shell script that runs the schedule. The script exits with 1 if the server responds as
-// it did in the recorded execution, with 0 if it does not, and with 2 if it cannot be reached.
+// it did in the recorded execution, with 0 if it does not, and with 2 if it cannot be reached
+// or returns an error other than a conflict.
 std::string sql_shell_script(const SqlReproduction& found, const SqlSetup& setup);
 // Returns a spec for PostgreSQL's isolation tester that runs the anomaly's statements in order.
 std::string isolation_tester_spec(const SqlReproduction& found, const SqlSetup& setup);

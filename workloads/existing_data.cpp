@@ -554,14 +554,16 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
   const std::optional<DataKind> kind = kind_of_data(name);
   if (!kind) return nullptr;
   auto data = std::make_shared<ExistingData>(
-      ExistingData{*kind, facts.has_templates, facts.reads_other_path && kind == DataKind::keys, facts.has_client_program});
+      ExistingData{*kind, facts.has_templates, facts.reads_other_path && kind == DataKind::keys,
+                   facts.has_client_program});
   data->offset = offset_of_run(facts.start_second);
   // With two numbers skipped, the IDs of a queue's rows cannot pass for its values.
   if (kind == DataKind::items && facts.has_templates) data->first_unused_element = 1;
   if (!facts.creates_accounts) workload.codec = codec_for(workload, data);
-  const bool reads_new_keys = (facts.has_templates || facts.has_client_program) && name == "register";
-  workload.main = clients(std::make_unique<AfterFirstReads>(
-      std::move(workload.main), data, facts, reads_new_keys));
+  const bool reads_new_keys =
+      (facts.has_templates || facts.has_client_program) && name == "register";
+  workload.main = clients(
+      std::make_unique<AfterFirstReads>(std::move(workload.main), data, facts, reads_new_keys));
   return data;
 }
 

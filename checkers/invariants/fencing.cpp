@@ -237,7 +237,7 @@ class GuardedValues {
   bool are_values_unique_ = true, has_doubt_ = false;
   LatestBegun accepted_;
   std::set<std::string> nodes_;
-  std::map<std::string, const Operation*> last_reads_;  // by node
+  std::map<std::string, const Operation*> last_reads_;           // by node
   std::map<const Operation*, std::set<std::string>> missed_by_;  // nodes, by accepted write
   const Operation* first_unwritten_ = nullptr;
   std::vector<const Operation*> reads_of_writes_;

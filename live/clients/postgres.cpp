@@ -275,6 +275,8 @@ class PostgresSession final : public SqlSession {
     const ExecStatusType status = ::PQresultStatus(&result);
     if (status == PGRES_FATAL_ERROR || status == PGRES_BAD_RESPONSE) {
       const char* severity = ::PQresultErrorField(&result, PG_DIAG_SEVERITY_NONLOCALIZED);
+      // PostgreSQL before 9.6, and some servers that imitate it, send only the older field.
+      if (severity == nullptr) severity = ::PQresultErrorField(&result, PG_DIAG_SEVERITY);
       if (severity == nullptr || std::string_view(severity) != "ERROR") {
         socket_.hang_up();
         throw ConnectionLost(std::string(strings::trim_end(::PQresultErrorMessage(&result), "\n")));

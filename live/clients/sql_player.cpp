@@ -24,6 +24,19 @@ using std::chrono::milliseconds;
 // Mistaking a slow statement for a blocked one costs only a play.
 constexpr milliseconds blocked_in_search{300}, blocked_in_script{3'000}, setup_timeout{20'000};
 
+// Returns names and values. The settings of replication are left out, since they may hold a
+// password.
+std::string settings_query(SqlDialect dialect) {
+  if (dialect == SqlDialect::postgres) {
+    return "SELECT name, current_setting(name) FROM pg_settings WHERE setting <> boot_val "
+           "AND source NOT IN ('default', 'override', 'client', 'session') AND category ~ "
+           "'Query Tuning|Lock Management|Compatibility|Statement Behavior|Developer|Log / "
+           "Settings'";
+  }
+  return "SHOW VARIABLES WHERE Variable_name IN "
+         "('innodb_snapshot_isolation', 'wsrep_sync_wait', 'group_replication_consistency')";
+}
+
 // How far a play has come with one transaction.
 struct PlayedTransaction {
   const ScheduledTransaction* plan;
@@ -69,6 +82,8 @@ class SqlPlayer {
     }
     if (transactions_.empty()) return {};
     prepare_tables(schedule, recreate);
+    if (!settings_) settings_ = read_settings();
+    play_.settings = *settings_;
     timeout_ = recreate ? blocked_in_script : blocked_in_search;
     play_.is_complete = why_failed([&] {
                           while (PlayedTransaction* next = next_transaction()) advance(*next);
@@ -166,6 +181,20 @@ class SqlPlayer {
                            printable(access_->settings.run->secrets.masked(why)));
   }
 
+  // Empty if the server rejects the query, as one that only imitates the protocol may.
+  std::vector<std::string> read_settings() {
+    std::vector<std::string> settings;
+    why_failed([&] {
+      SqlSession& session = session_on(node_of(transactions_.front()), 0);
+      const SqlRows shown = run(session, settings_query(access_->dialect), setup_timeout);
+      for (const auto& row : shown.rows) {
+        settings.push_back(
+            access_->settings.run->secrets.masked(fmt::format("{}", fmt::join(row, "="))));
+      }
+    });
+    return settings;
+  }
+
   const std::string& node_of(const PlayedTransaction& transaction) const {
     return primary_.empty() ? transaction.plan->node : primary_;
   }
@@ -188,7 +217,12 @@ class SqlPlayer {
     for (PlayedTransaction& each : transactions_) {
       if (!each.has_ended && (next == nullptr || rank(each) < rank(*next))) next = &each;
     }
-    if (next != nullptr && std::get<1>(rank(*next))) throw ConnectionLost("a deadlock");
+    if (next == nullptr) return nullptr;
+    if (std::get<1>(rank(*next))) throw ConnectionLost("a deadlock");
+    const auto is_put_off = [&](const PlayedTransaction& each) {
+      return !each.has_ended && each.turn() < next->turn();
+    };
+    if (std::ranges::any_of(transactions_, is_put_off)) play_.has_avoided_wait = true;
     return next;
   }
 
@@ -292,6 +326,7 @@ class SqlPlayer {
   std::map<std::pair<std::string, std::size_t>, std::unique_ptr<SqlSession>> sessions_;
   std::vector<std::string> created_;  // the schema that the server has now
   std::string primary_;               // empty unless the clients look for one
+  std::optional<std::vector<std::string>> settings_;
   bool locks_block_ = false;
   bool has_timed_out_ = false;  // the last statement
   // The current play:

@@ -147,6 +147,17 @@ TEST(PostgresOutcomes, are_those_of_the_table) {
   expect_meanings("postgres", errors, speak_postgres);
 }
 
+TEST(PostgresOutcomes, need_only_the_older_severity_field) {
+  using namespace std::string_literals;
+  // Here the code of each error is its severity.
+  expect_meanings("postgres", {{"ERROR", "14"}, {"FATAL", "broken"}},
+                  [](Peer& peer, const std::function<ToldError()>& next_error) {
+                    serve_postgres(peer, [&](const std::string&) {
+                      return postgres_message('E', "S" + next_error().code + "\0C23505\0Mno\0\0"s);
+                    });
+                  });
+}
+
 // --- MySQL ---
 
 std::string little_endian(std::uint32_t number, int bytes) {
