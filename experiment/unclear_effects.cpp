@@ -136,7 +136,7 @@ void doubt_foreign_rows(const std::vector<const Operation*>& reads, const AddsBy
 }
 
 // Whether the application has seen this attempt and decided on it.
-bool is_decided(const Operation* attempt) {
+bool has_final_outcome(const Operation* attempt) {
   const std::string error = attempt->error.value_or("");
   return !transport_failure_of(error) && !defers_request(error);
 }
@@ -169,7 +169,7 @@ std::set<Value> elements_declined_as_done(std::span<const Operation> operations,
   }
   std::set<Value> elements;
   for (const auto& [element, adds] : attempts) {
-    const auto first = std::ranges::find_if(adds, is_decided);
+    const auto first = std::ranges::find_if(adds, has_final_outcome);
     if (first == adds.end() || (*first)->outcome != Outcome::fail) continue;
     if (is_declined_as_done(**first) || is_declined_as_in_progress(**first) ||
         conflicts_of_copies.contains(form_of_response(**first)))

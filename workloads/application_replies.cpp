@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
 #include "workloads/parts.hpp"
@@ -40,13 +41,11 @@ std::string without_thousands_separators(const std::string& text) {
   return is_grouped ? strings::replace_all(text, ",", "") : text;
 }
 
-bool is_decimal_digit(char c) { return c >= '0' && c <= '9'; }
-
 // Returns the letters that touch a digit: "a" for "id-2a", and "" for "order-2".
 std::string letters_beside_digits(const std::string& text) {
   std::string letters;
   for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool touches = (i > 0 && is_decimal_digit(text[i - 1])) || is_decimal_digit(text[i + 1]);
+    const bool touches = (i > 0 && is_ascii_digit(text[i - 1])) || is_ascii_digit(text[i + 1]);
     if (touches && std::isalpha(static_cast<unsigned char>(text[i])) != 0) letters += text[i];
   }
   return letters;
@@ -143,7 +142,7 @@ std::optional<Completion> second_form_mistake(const Value& list,
     const Value element = as_number_if_possible(row);
     if (!element.is_integer() || !was_sent(element)) continue;
     std::string form = row.as_string();
-    std::erase_if(form, [](char c) { return is_decimal_digit(c) || c == ','; });
+    std::erase_if(form, [](char c) { return is_ascii_digit(c) || c == ','; });
     rows_by_form[form].emplace(element, row);
   }
   if (rows_by_form.size() < 2) return std::nullopt;

@@ -8,12 +8,11 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "harness/crash/crash_scanner.hpp"
 
 namespace faultrig {
 namespace {
-
-bool is_decimal_digit(char c) { return c >= '0' && c <= '9'; }
 
 // "0x7ffd1c", "8e9e05c5", and "dead" next to a dash as in a UUID, but not the word "dead".
 bool is_hex_id(std::string_view word, bool is_beside_dash) {
@@ -21,7 +20,7 @@ bool is_hex_id(std::string_view word, bool is_beside_dash) {
   const std::string_view digits = word.substr(has_prefix ? 2 : 0);
   const auto is_hex = [](unsigned char c) { return std::isxdigit(c) != 0; };
   if (!std::ranges::all_of(digits, is_hex)) return false;
-  return has_prefix || std::ranges::any_of(digits, is_decimal_digit) ||
+  return has_prefix || std::ranges::any_of(digits, is_ascii_digit) ||
          (is_beside_dash && digits.size() >= 4);
 }
 
@@ -69,7 +68,7 @@ std::string crash_identity(std::string_view message) {
     if (is_hex_id(word, identity.ends_with("#-"))) {
       add_number();
     } else {
-      for (const char c : word) is_decimal_digit(c) ? add_number() : identity.push_back(c);
+      for (const char c : word) is_ascii_digit(c) ? add_number() : identity.push_back(c);
     }
     at = end;
   }

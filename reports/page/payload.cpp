@@ -224,7 +224,7 @@ void put_number(std::string& column, std::uint64_t number) {
 }
 
 // How a value is told, in the lowest two bits of its first number.
-enum Told : std::uint64_t { told_nil = 0, told_step = 1, told_text = 2, told_pair = 3 };
+enum ValueTag : std::uint64_t { told_nil = 0, told_step = 1, told_text = 2, told_pair = 3 };
 
 bool is_small(const Value& value) {
   return value.kind() == Value::Kind::integer && value.as_integer() < largest_step &&
