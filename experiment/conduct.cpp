@@ -274,8 +274,10 @@ RunRecord conduct(const RunPlan& original, const TargetManifest& manifest,
   const auto client = is_simulated ? std::nullopt : facts_of_user_client(plan, manifest, start);
   const auto existing_data =
       client ? avoid_existing_data(plan.workload, workload, *client) : nullptr;
+  const bool has_client_program =
+      manifest.client.has("command") || plan.client_options.has("command");
   const auto misreported_timeouts =
-      client && client->has_client_program ? treat_timeouts_as_unknown(workload) : nullptr;
+      client && has_client_program ? treat_timeouts_as_unknown(workload) : nullptr;
   const auto resumes = is_simulated ? std::nullopt : when_load_resumes(plan, manifest, workload);
   if (resumes) workload.main = resumable(std::move(workload.main));
   if (resumes == LoadResumes::before_final_reads && plan.workload == "cache") {
