@@ -375,9 +375,20 @@ void doubt_unreadable_nodes(std::span<const Operation> operations, const RunReco
   }
 }
 
+// Whether a response arrived and its value had the wrong form. Some servers omit the field for an
+// empty result, and bytes that are outside the protocol say nothing about a value.
+bool may_be_corrupt(const std::string& error) {
+  const bool has_other_form =
+      error.starts_with("malformed reply: expected ") || error.starts_with("malformed: expected ");
+  return strings::contains(error, ": expected valid JSON") ||
+         (has_other_form &&
+          !strings::contains_any(
+              error, {": expected field ", "as one JSON line", "from etcd's gateway",
+                      "expected an HTTP response", "expected a Redis reply", "a NATS message"}));
+}
+
 // A node that has returned values in the right form is not misread when it returns another form, so
-// such a response may be a corrupt value. No checker sees it, since its outcome is unknown. Some
-// servers omit the field for an empty result.
+// such a response may be a corrupt value. No checker sees it, since its outcome is unknown.
 void doubt_malformed_values(std::span<const Operation> operations, const RunRecord& record,
                             Verdict& verdict) {
   if (record.simulation || !record.plan.has_own_nodes()) return;
@@ -390,10 +401,7 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
       readable_since.try_emplace({operation.node, operation.f},
                                  operation.complete_time.value_or(Time::max()));
     }
-    const std::string error = operation.error.value_or("");
-    const bool has_other_form = error.starts_with("malformed reply: expected ") &&
-                                !error.starts_with("malformed reply: expected field ");
-    if (!has_other_form && error.find(": expected valid JSON") == error.npos) continue;
+    if (!may_be_corrupt(operation.error.value_or(""))) continue;
     const auto since = readable_since.find({operation.node, operation.f});
     if (since != readable_since.end() && since->second < operation.invoke_time)
       malformed.push_back(&operation);

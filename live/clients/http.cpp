@@ -485,12 +485,21 @@ class HttpConversation final : public ProtocolSession {
     return Value(std::move(body));
   }
 
+  // As opposed to a fragment of JSON, or binary data.
+  static bool is_page_or_message(std::string_view text) {
+    const auto is_control = [](unsigned char c) { return c < '\t' || (c > '\r' && c < ' '); };
+    text = strings::trim(text);
+    return text.starts_with('<') || !(text.ends_with('}') || strings::contains(text, "\":") ||
+                                      std::ranges::any_of(text, is_control));
+  }
+
   // JSON where it is JSON, else the text itself; an empty body is null.
   Value value_in(const std::string& text, const std::string& type) const {
     if (text.empty()) return Value();
     if (text.starts_with("\x1f\x8b")) throw ProtocolError("the response is compressed with gzip");
     const std::string& path = templates_->answers.at(type);
     Value value;
+    bool is_damaged = false;
     try {
       value = parse_json(text);
     } catch (const JsonError&) {
@@ -498,6 +507,7 @@ class HttpConversation final : public ProtocolSession {
         throw ProtocolError(fmt::format("expected valid JSON, but got {}", shown_body(text)));
       }
       value = Value(text);
+      is_damaged = !is_page_or_message(text);
     }
     // The IDs "1.1" and "1.10" differ, although they are one number.
     const bool is_number = value.is_integer() || value.kind() == Value::Kind::real;
@@ -516,6 +526,8 @@ class HttpConversation final : public ProtocolSession {
     if (type == "dequeue" && value == Value(false)) return {};  // as PHP fetches no row
     const bool is_absent = path_meets_empty_value(value, path) || reports_no_value(text);
     if (may_find_nothing(type) && is_absent && !reports_failure(text)) return {};
+    if (is_damaged)
+      throw ProtocolError(fmt::format("expected valid JSON, but got {}", shown_body(text)));
     throw ProtocolError(fmt::format("expected field `{}` in {}", path, shown_body(text)));
   }
 

@@ -11,8 +11,10 @@
 #include <vector>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/strings.hpp"
 #include "harness/run/remaining_rows.hpp"
 #include "harness/run/service.hpp"
+#include "reports/story/counter_drift.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -315,7 +317,8 @@ bool accepts_every_cas(std::span<const Operation> operations) {
     // With ETags, the client itself declines a request whose value it has read to be different.
     if (error.ends_with("its read showed another value")) continue;
     if (error_prefix(error) == "precondition-failed" || http_status_in(error) == 412 ||
-        http_status_in(error) / 100 == 2)
+        http_status_in(error) / 100 == 2 ||
+        strings::contains_any(strings::lower_case(error), {"condition", "mismatch"}))
       return false;
     accepted += operation.outcome == Outcome::ok ? 1 : 0;
   }
@@ -472,7 +475,13 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
     const auto precedes_faults = [&](const Operation& operation) {
       return faults.empty() || ended_at(operation) < faults.front().started;
     };
-    if (!std::ranges::all_of(broken->findings.front().operations, precedes_faults)) return "";
+    const std::vector<Operation>& cited = broken->findings.front().operations;
+    const auto read = std::ranges::find(cited, "read", &Operation::f);
+    const auto fall =
+        read == cited.end() ? std::nullopt : find_counter_fall(report.operations, *read);
+    const bool fell_early =
+        fall && precedes_faults(*fall->first_wrong) && report.record->nodes.size() == 1;
+    if (!fell_early && !std::ranges::all_of(cited, precedes_faults)) return "";
     return "No fault was needed. Either the system's count is wrong or stale, or the requests "
            "under [client] have a wrong field or query.";
   }
