@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
@@ -58,22 +59,37 @@ constexpr std::string_view statuses_without_effect[] = {
 constexpr std::string_view unfinished_statuses[] = {
     "pending", "processing", "in_progress", "queued", "waiting", "running", "started", "initiated"};
 
+constexpr std::string_view success_flags[] = {"success", "succeeded", "ok"};
+constexpr std::string_view effect_flags[] = {"applied", "paid", "charged", "captured"};
+
+// SQL drivers also return a Boolean as a number or as text.
+bool is_false_flag(const Value& value) {
+  return value == Value(false) || unquoted_integer(value) == Value(0) || value == Value("f") ||
+         value == Value("false");
+}
+bool is_true_flag(const Value& value) {
+  return value == Value(true) || unquoted_integer(value) == Value(1) || value == Value("t") ||
+         value == Value("true");
+}
+
 // Saves parsing most lists twice.
 bool names_failed_attempt(const std::string& json) {
   const std::string lower = strings::lower_case(json);
   const auto is_named = [&](std::string_view word) { return strings::contains(lower, word); };
   return is_named("false") || std::ranges::any_of(statuses_without_effect, is_named) ||
-         std::ranges::any_of(unfinished_statuses, is_named);
+         std::ranges::any_of(unfinished_statuses, is_named) ||
+         std::ranges::any_of(success_flags, is_named) ||
+         std::ranges::any_of(effect_flags, is_named);
 }
 
 bool marks_failed_attempt(const Value::Field& field) {
   constexpr std::string_view status_names[] = {"status", "state", "outcome", "result"};
-  constexpr std::string_view success_flags[] = {"success", "succeeded", "ok"};
   const std::string name = strings::lower_case(field.first);
-  if (field.second == Value(false)) return strings::is_among(name, success_flags);
-  if (field.second == Value(true)) {
-    return name == "is_duplicate" || name == "isduplicate" ||
-           strings::is_among(name, statuses_without_effect);
+  if (is_false_flag(field.second)) return strings::is_among(name, success_flags);
+  if (is_true_flag(field.second)) {
+    // "failed": 1 may be a count.
+    return name == "is_duplicate" || name == "isduplicate" || name == "duplicate" ||
+           (field.second == Value(true) && strings::is_among(name, statuses_without_effect));
   }
   return strings::is_among(name, status_names) && field.second.is_string() &&
          strings::is_among(strings::lower_case(field.second.as_string()), statuses_without_effect);
@@ -81,11 +97,10 @@ bool marks_failed_attempt(const Value::Field& field) {
 
 // Such as "payment_status": "card_declined" or "paid": false. JSON:API nests a row's fields.
 bool may_mark_failed_attempt(const Value::Field& field) {
-  constexpr std::string_view effects[] = {"applied", "paid", "charged", "captured"};
   if (field.second.is_map() && field.first == "attributes")
     return std::ranges::any_of(field.second.as_map(), may_mark_failed_attempt);
   const std::string name = strings::lower_case(field.first);
-  if (field.second == Value(false)) return strings::is_among(name, effects);
+  if (is_false_flag(field.second)) return strings::is_among(name, effect_flags);
   return (name.ends_with("status") || name.ends_with("state")) && field.second.is_string() &&
          strings::contains_any(strings::lower_case(field.second.as_string()),
                                {"failed", "failure", "error", "declined", "rejected"});
@@ -94,18 +109,23 @@ bool may_mark_failed_attempt(const Value::Field& field) {
 bool marks_success(const Value::Field& field) {
   constexpr std::string_view words[] = {"succeeded", "success", "completed",
                                         "paid",      "charged", "captured"};
-  if (field.second == Value(true)) return strings::is_among(field.first, words);
+  if (is_true_flag(field.second)) return strings::is_among(field.first, words);
   return field.second.is_string() &&
          strings::is_among(strings::lower_case(field.second.as_string()), words);
 }
 
+bool is_status(const Value::Field& field) {
+  const std::string name = strings::lower_case(field.first);
+  return (name.ends_with("status") || name.ends_with("state")) && field.second.is_string();
+}
+
+bool marks_unfinished(const Value::Field& field) {
+  return is_status(field) &&
+         strings::is_among(strings::lower_case(field.second.as_string()), unfinished_statuses);
+}
+
 bool is_unfinished(const Value& row) {
-  const auto is_mark = [](const Value::Field& field) {
-    const std::string name = strings::lower_case(field.first);
-    return (name.ends_with("status") || name.ends_with("state")) && field.second.is_string() &&
-           strings::is_among(strings::lower_case(field.second.as_string()), unfinished_statuses);
-  };
-  return row.is_map() && std::ranges::any_of(row.as_map(), is_mark) &&
+  return row.is_map() && std::ranges::any_of(row.as_map(), marks_unfinished) &&
          std::ranges::none_of(row.as_map(), marks_success);
 }
 
@@ -124,6 +144,19 @@ auto failed_attempt_test(const Value::List& rows) {
   };
 }
 
+// Whether the object at `step` is another record than the row, such as a payment's order, and the
+// row states its own result.
+bool speaks_for_itself(const Value& row, std::string_view step) {
+  constexpr std::string_view wrappers[] = {"node",  "data", "attributes", "result", "response",
+                                           "value", "doc",  "_source",    "body",   "fields"};
+  const auto is_result = [](const Value::Field& field) {
+    return (is_status(field) && field.second != Value("ok")) ||
+           (field.first != "ok" && strings::is_among(field.first, success_flags));
+  };
+  return has_certainly_failed(row) ||
+         (!strings::is_among(step, wrappers) && std::ranges::any_of(row.as_map(), is_result));
+}
+
 // Returns the rows, each with the fields of the nested objects that lead to its element, as `node`
 // does in GraphQL's `edges.*.node.id`. An inner field hides an outer one of the same name.
 Value::List with_nested_fields(Value::List rows, std::string_view field) {
@@ -134,11 +167,45 @@ Value::List with_nested_fields(Value::List rows, std::string_view field) {
     for (const std::string_view step : strings::split(field, '.')) {
       if (object == nullptr || !object->is_map()) break;
       for (const auto& [name, value] : object->as_map()) fields[name] = value;
-      object = object->find(step);
+      object = speaks_for_itself(*object, step) ? nullptr : object->find(step);
     }
     row = Value(Value::Map(fields.begin(), fields.end()));
   }
   return rows;
+}
+
+// An order's status does not explain two equal items within it.
+void mark_unique_items(Value::List& items, std::string_view field, const Value::Map& marks) {
+  std::map<std::optional<Value>, int> counts;
+  for (const Value& item : items) ++counts[value_at_json_path(item, field)];
+  for (Value& item : items) {
+    if (!item.is_map() || counts.at(value_at_json_path(item, field)) > 1) continue;
+    std::map<std::string, Value> fields(marks.begin(), marks.end());
+    fields.insert(item.as_map().begin(), item.as_map().end());
+    item = Value(Value::Map(fields.begin(), fields.end()));
+  }
+}
+
+// Parses a list. With a path such as `*.items.*.sku`, the items get the marks of their order.
+Value parse_rows(const std::string& body, std::string_view path) {
+  const std::size_t last = path.rfind(".*.");
+  if (last == path.npos) return parse_json(body);
+  const auto hand_down = [&](Value::List& rows, std::string_view list) {
+    for (Value& row : rows) {
+      if (!row.is_map()) continue;
+      Value::Map marks;
+      std::ranges::copy_if(row.as_map(), std::back_inserter(marks), [](const Value::Field& field) {
+        return marks_failed_attempt(field) || may_mark_failed_attempt(field) ||
+               marks_unfinished(field);
+      });
+      if (marks.empty()) continue;
+      row = with_edited_rows(row, std::string(list).append(path.substr(last)),
+                             [&](Value::List& items, std::string_view field) {
+                               mark_unique_items(items, field, marks);
+                             });
+    }
+  };
+  return with_edited_rows(parse_json(body), path.substr(0, last), hand_down);
 }
 
 // Returns for each row whether it is a failed attempt beside another row of its element.
@@ -188,9 +255,17 @@ std::string without_failed_attempts(std::string body, std::string_view path,
                                     std::vector<MarkedRow>* uncertain) {
   if (!names_failed_attempt(body)) return body;
   try {
-    const Value all = parse_json(body);
-    const Value rest = with_edited_rows(all, path, [&](Value::List& rows, std::string_view field) {
-      erase_marked(rows, find_failed_attempts(rows, field, uncertain));
+    const Value all = parse_rows(body, path);
+    Value::List all_rows;  // there may be several lists
+    std::string_view element_path;
+    with_edited_rows(all, path, [&](const Value::List& rows, std::string_view field) {
+      all_rows.insert(all_rows.end(), rows.begin(), rows.end());
+      element_path = field;
+    });
+    const std::vector<bool> is_extra = find_failed_attempts(all_rows, element_path, uncertain);
+    std::size_t first = 0;
+    const Value rest = with_edited_rows(all, path, [&](Value::List& rows, std::string_view) {
+      erase_marked(rows, is_extra, std::exchange(first, first + rows.size()));
     });
     return rest == all ? body : rest.to_string();
   } catch (const JsonError&) {
@@ -207,7 +282,7 @@ void drop_failed_attempts(const std::vector<std::string>& bodies, std::string_vi
   for (std::size_t page = 0; page < pages.size(); ++page) {
     const std::size_t end = all.size() + pages[page].size();
     try {
-      with_edited_rows(parse_json(bodies.at(page)), path,
+      with_edited_rows(parse_rows(bodies.at(page), path), path,
                        [&](const Value::List& rows, std::string_view field) {
                          all.insert(all.end(), rows.begin(), rows.end());
                          element_path = field;
@@ -231,14 +306,15 @@ Value::List failed_elements(const std::string& body, std::string_view path) {
   if (!names_failed_attempt(body)) return {};
   Value::List elements;
   try {
-    with_edited_rows(parse_json(body), path, [&](const Value::List& rows, std::string_view field) {
-      const Value::List flat = with_nested_fields(rows, field);
-      const auto is_failed_attempt = failed_attempt_test(flat);
-      for (std::size_t i = 0; i < rows.size(); ++i) {
-        if (is_failed_attempt(flat[i]))
-          elements.push_back(value_at_json_path(rows[i], field).value_or(Value()));
-      }
-    });
+    with_edited_rows(parse_rows(body, path), path,
+                     [&](const Value::List& rows, std::string_view field) {
+                       const Value::List flat = with_nested_fields(rows, field);
+                       const auto is_failed_attempt = failed_attempt_test(flat);
+                       for (std::size_t i = 0; i < rows.size(); ++i) {
+                         if (is_failed_attempt(flat[i]))
+                           elements.push_back(value_at_json_path(rows[i], field).value_or(Value()));
+                       }
+                     });
   } catch (const JsonError&) {
     return {};
   }
@@ -249,12 +325,13 @@ RowCounts count_marked_rows(const std::string& body, std::string_view path) {
   RowCounts counts;
   if (!names_failed_attempt(body)) return counts;
   try {
-    with_edited_rows(parse_json(body), path, [&](const Value::List& rows, std::string_view field) {
-      for (const Value& row : with_nested_fields(rows, field)) {
-        if (is_unfinished(row)) ++counts.unfinished;
-        if (has_certainly_failed(row)) ++counts.failed;
-      }
-    });
+    with_edited_rows(parse_rows(body, path), path,
+                     [&](const Value::List& rows, std::string_view field) {
+                       for (const Value& row : with_nested_fields(rows, field)) {
+                         if (is_unfinished(row)) ++counts.unfinished;
+                         if (has_certainly_failed(row)) ++counts.failed;
+                       }
+                     });
   } catch (const JsonError&) {
     return {};
   }

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "checkers/history/json.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/listed_rows.hpp"
@@ -59,6 +61,44 @@ TEST(ErrorBodies, a_row_that_is_not_applied_has_failed_only_beside_applied_ones)
   EXPECT_TRUE(failed_elements(waiting, "*.n").empty());
   EXPECT_EQ(without_failed_attempts(R"([{"applied":true,"n":1},{"applied":false,"n":1}])", "*.n"),
             R"([{"applied":true,"n":1}])");
+}
+
+// Returns how often the list shows element 1, without its failed attempts.
+std::ptrdiff_t effects_in(const std::string& first, const std::string& second, const char* path) {
+  const std::string body = without_failed_attempts("[" + first + "," + second + "]", path);
+  const Value elements = value_at_json_path(parse_json(body), path).value_or(Value());
+  return std::ranges::count(elements.to_string(), '1');
+}
+
+TEST(ErrorBodies, a_row_has_its_own_status_and_not_that_of_a_record_inside_it) {
+  const auto row = [](const std::string& own, const std::string& inner) {
+    return R"({"status":")" + own + R"(","order":{"n":1,"status":")" + inner + R"("}})";
+  };
+  EXPECT_EQ(effects_in(row("succeeded", "error"), row("succeeded", "error"), "*.order.n"), 2);
+  EXPECT_EQ(effects_in(row("failed", "paid"), row("succeeded", "paid"), "*.order.n"), 1);
+  EXPECT_EQ(effects_in(row("pending", "paid"), row("succeeded", "paid"), "*.order.n"), 1);
+  EXPECT_EQ(effects_in(row("ok", "failed"), row("ok", "paid"), "*.order.n"), 1);
+  EXPECT_EQ(effects_in(R"({"status":"success","data":{"n":1,"status":"failed"}})",
+                       R"({"status":"success","data":{"n":1}})", "*.data.n"),
+            1);
+}
+
+TEST(ErrorBodies, items_share_the_status_of_their_row) {
+  const std::string paid = R"({"status":"paid","items":[{"n":1}]})";
+  EXPECT_EQ(effects_in(R"({"status":"failed","items":[{"n":1}]})", paid, "*.items.*.n"), 1);
+  EXPECT_EQ(effects_in(paid, paid, "*.items.*.n"), 2);
+  EXPECT_EQ(effects_in(R"({"status":"canceled","items":[{"n":1},{"n":1}]})", R"({"items":[]})",
+                       "*.items.*.n"),
+            2);
+}
+
+TEST(ErrorBodies, a_flag_may_be_a_number_or_text) {
+  const std::string done = R"({"n":1,"success":1})";
+  for (const std::string flag : {"0", R"("0")", R"("f")"})
+    EXPECT_EQ(effects_in(R"({"n":1,"success":)" + flag + "}", done, "*.n"), 1) << flag;
+  EXPECT_EQ(effects_in(R"({"n":1,"duplicate":1})", done, "*.n"), 1);
+  EXPECT_EQ(effects_in(R"({"n":1,"failed":1})", done, "*.n"), 2);
+  EXPECT_EQ(effects_in(done, done, "*.n"), 2);
 }
 
 TEST(ErrorBodies, only_rows_from_before_the_first_update_may_lack_the_field) {
