@@ -160,7 +160,7 @@ class Exchange {
   }
   [[noreturn]] void fail_hung_up() const {
     throw EnvironmentError(action(), engine() + " closed the connection before it responded", 0,
-                           "it may have stopped; see its log");
+                           "perhaps " + remedy_for(ECONNREFUSED));
   }
   [[noreturn]] void fail(std::string_view why) const {
     throw EnvironmentError(

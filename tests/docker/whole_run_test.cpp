@@ -1,5 +1,6 @@
 // Whole runs on an engine of their own, as a user starts them.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -9,6 +10,7 @@
 #include <fstream>
 
 #include "checkers/history/json.hpp"
+#include "checkers/strings.hpp"
 #include "harness/store.hpp"
 #include "tests/docker/rig_support.hpp"
 #include "tests/end_to_end/manual_support.hpp"
@@ -197,7 +199,8 @@ TEST(docker_run, an_engine_that_dies_ends_the_run_but_not_the_record) {
   engine.crash();
   const Result result = run.wait();
   EXPECT_EQ(result.exit_code, 3) << result.output;
-  EXPECT_TRUE(says(result.output, "the engine has stopped: start it"));
+  const std::string unwrapped = fmt::format("{}", fmt::join(strings::words(result.output), " "));
+  EXPECT_TRUE(says(unwrapped, "the engine has stopped: start it"));
   EXPECT_NE(validity(scratch), "?") << "what was recorded is judged";
   EXPECT_TRUE(await([&] { return engine.processes_with("/faultrig/data").empty(); }))
       << "no node runs on";
