@@ -394,7 +394,10 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
   if (record.simulation || !record.plan.has_own_nodes()) return;
   std::map<std::pair<std::string, std::string>, Time> readable_since;  // by node and operation
   std::vector<const Operation*> malformed;
+  std::map<Value, Time> written_since;  // by key
   for (const Operation& operation : operations) {
+    if (operation.f == "write" && operation.outcome == Outcome::ok && operation.key)
+      written_since.try_emplace(*operation.key, ended_at(operation));
     if (operation.f != "read" && operation.f != "generate" && operation.f != "dequeue") continue;
     const Value& output = operation.output;
     if (operation.outcome == Outcome::ok && !output.is_nil() && output != Value::list({})) {
@@ -402,6 +405,11 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
                                  operation.complete_time.value_or(Time::max()));
     }
     if (!may_be_corrupt(operation.error.value_or(""))) continue;
+    if (operation.key && strings::contains(operation.error.value_or(""), "stored JSON")) {
+      const auto written = written_since.find(*operation.key);
+      // Before its first write, a key may hold any old text.
+      if (written == written_since.end() || operation.invoke_time < written->second) continue;
+    }
     const auto since = readable_since.find({operation.node, operation.f});
     if (since != readable_since.end() && since->second < operation.invoke_time)
       malformed.push_back(&operation);

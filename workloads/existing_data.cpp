@@ -118,6 +118,7 @@ class WithoutExistingData final : public ForwardingCodec {
     if (data_->kind == DataKind::keys && invocation.f != "read" && !data_->has_values) {
       data_->plain_keys.insert(key);
     }
+    if (data_->kind == DataKind::keys && invocation.f != "read") updated_keys_.insert(key);
     if (!data_->is_shifted(key)) return body;
     if (invocation.f == "write" || invocation.f == "cas") ++possible_updates_;
     for (const char* field : {"value", "from", "to"}) {
@@ -248,12 +249,25 @@ class WithoutExistingData final : public ForwardingCodec {
     return __builtin_sub_overflow(count, data_->initial_count, &added) ? count : added;
   }
 
+  // Others may wrap a value of this run, or the null of a missing key, by a mistake in the client.
+  bool is_old_structure(const Value& value, const Value& key) const {
+    const std::string text = value.to_string();
+    if (text.size() <= 2 || strings::contains(text, "null")) return false;
+    has_old_structures_ = has_old_structures_ || !updated_keys_.contains(key);
+    return has_old_structures_ &&
+           !(data_->has_values &&
+             strings::contains(text, std::to_string(data_->offset / offset_step)));
+  }
+
   Value new_value(const Value& read, const Value& key) const {
     Value value = unquoted_integer(read);
     data_->has_read_number = data_->has_read_number || value.is_integer();
     // `value_bytes` pads a number to a string, such as "42:kdhb".
-    const bool is_padded = value.is_string() && value.as_string().find_first_of("123456789") == 0;
-    if (value.is_list() || value.is_map() || is_padded) return value;
+    const std::string_view text = value.is_string() ? std::string_view(value.as_string()) : "";
+    const std::size_t digits = text.find_first_not_of("0123456789");
+    const bool is_padded = digits != 0 && digits != text.npos && text[digits] == ':';
+    if (is_padded || ((value.is_list() || value.is_map()) && !is_old_structure(value, key)))
+      return value;
     if (!data_->has_values && !data_->plain_keys.contains(key)) {
       data_->has_values = true;
       if (is_between(value, data_->offset, data_->offset + offset_step - 1))
@@ -275,7 +289,9 @@ class WithoutExistingData final : public ForwardingCodec {
   std::shared_ptr<ExistingData> data_;
   mutable std::string node_;                   // of the reply that is being read
   mutable std::int64_t possible_updates_ = 0;  // sent with the offset, and not known to have failed
-  mutable bool was_value_rejected_ = false, has_read_own_value_ = false;
+  mutable bool was_value_rejected_ = false, has_read_own_value_ = false,
+               has_old_structures_ = false;
+  mutable std::set<Value> updated_keys_;
   mutable std::map<std::pair<std::string, Value>, std::set<Value>> old_values_;  // by node and key
 };
 

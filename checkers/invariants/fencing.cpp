@@ -71,6 +71,14 @@ void check_reads(const ObjectOperations& object, PropertyFindings& findings) {
   if (accepted == nullptr) return;
   for (const Operation* read : object.operations) {
     if (read->f != "read" || read->outcome != Outcome::ok) continue;
+    const auto write = refused.find(read->output);
+    if (write != refused.end() && write->second != nullptr &&
+        read->completed_at < write->second->invoked_at) {
+      write->second = nullptr;  // the value was there before
+    }
+  }
+  for (const Operation* read : object.operations) {
+    if (read->f != "read" || read->outcome != Outcome::ok) continue;
     if (read->invoked_at < accepted->completed_at || read->output.is_nil()) continue;
     const auto write = refused.find(read->output);
     if (write == refused.end() || write->second == nullptr) continue;
@@ -91,7 +99,7 @@ class GuardedValues {
       : object_(object), stale_reads_(stale_reads), findings_(findings) {
     std::map<ProcessId, const Operation*> held;  // a write with an unknown outcome has no token
     for (const Operation* operation : object.operations) {
-      nodes_.insert(operation->node);
+      if (operation->outcome == Outcome::ok) nodes_.insert(operation->node);
       const ProcessId client = clients > 0 ? operation->process % clients : operation->process;
       const bool has_token = operation->outcome == Outcome::ok && operation->output.is_integer();
       if (has_token && operation->f == "acquire") held[client] = operation;

@@ -59,7 +59,8 @@ constexpr std::string_view statuses_without_effect[] = {
 constexpr std::string_view unfinished_statuses[] = {
     "pending", "processing", "in_progress", "queued", "waiting", "running", "started", "initiated"};
 
-constexpr std::string_view success_flags[] = {"success", "succeeded", "ok"};
+constexpr std::string_view success_flags[] = {"success", "succeeded", "ok", "is_success",
+                                              "issuccess"};
 constexpr std::string_view effect_flags[] = {"applied", "paid", "charged", "captured"};
 
 // SQL drivers also return a Boolean as a number or as text.
@@ -82,6 +83,11 @@ bool names_failed_attempt(const std::string& json) {
          std::ranges::any_of(effect_flags, is_named);
 }
 
+bool is_failed_status(const Value& value) {
+  return value.is_string() &&
+         strings::is_among(strings::lower_case(value.as_string()), statuses_without_effect);
+}
+
 bool marks_failed_attempt(const Value::Field& field) {
   constexpr std::string_view status_names[] = {"status", "state", "outcome", "result"};
   const std::string name = strings::lower_case(field.first);
@@ -91,8 +97,11 @@ bool marks_failed_attempt(const Value::Field& field) {
     return name == "is_duplicate" || name == "isduplicate" || name == "duplicate" ||
            (field.second == Value(true) && strings::is_among(name, statuses_without_effect));
   }
-  return strings::is_among(name, status_names) && field.second.is_string() &&
-         strings::is_among(strings::lower_case(field.second.as_string()), statuses_without_effect);
+  if (!strings::is_among(name, status_names)) return false;
+  // Drivers and lookup tables wrap a status, as in {"S": "failed"}.
+  if (field.second.is_map() && (name == "status" || name == "state"))
+    return std::ranges::any_of(field.second.as_map(), is_failed_status, &Value::Field::second);
+  return is_failed_status(field.second);
 }
 
 // Such as "payment_status": "card_declined" or "paid": false. JSON:API nests a row's fields.
@@ -129,7 +138,17 @@ bool is_unfinished(const Value& row) {
          std::ranges::none_of(row.as_map(), marks_success);
 }
 
+// A canceled order may have been charged all the same.
+bool has_lasting_effect(const Value& row) {
+  const auto is_effect = [](const Value::Field& field) {
+    return strings::is_among(field.first, effect_flags) && is_true_flag(field.second);
+  };
+  return row.is_map() && std::ranges::any_of(row.as_map(), is_effect) &&
+         !is_true_flag(row.field_or_nil("refunded"));
+}
+
 bool has_certainly_failed(const Value& row) {
+  if (row.is_list()) return std::ranges::any_of(row.as_list(), is_failed_status);  // of columns
   return row.is_map() && std::ranges::any_of(row.as_map(), marks_failed_attempt);
 }
 
@@ -174,12 +193,15 @@ Value::List with_nested_fields(Value::List rows, std::string_view field) {
   return rows;
 }
 
-// An order's status does not explain two equal items within it.
+// An order's status does not explain two equal items within it, and yields to an item's own.
 void mark_unique_items(Value::List& items, std::string_view field, const Value::Map& marks) {
   std::map<std::optional<Value>, int> counts;
   for (const Value& item : items) ++counts[value_at_json_path(item, field)];
   for (Value& item : items) {
-    if (!item.is_map() || counts.at(value_at_json_path(item, field)) > 1) continue;
+    if (!item.is_map() || counts.at(value_at_json_path(item, field)) > 1 ||
+        std::ranges::any_of(item.as_map(), marks_success)) {
+      continue;
+    }
     std::map<std::string, Value> fields(marks.begin(), marks.end());
     fields.insert(item.as_map().begin(), item.as_map().end());
     item = Value(Value::Map(fields.begin(), fields.end()));
@@ -228,7 +250,8 @@ std::vector<bool> find_failed_attempts(const Value::List& rows, std::string_view
     if (!is_failed_attempt(flat[i])) continue;
     const std::optional<Value> element = value_at_json_path(rows[i], field);
     is_extra[i] = !listed.insert(element).second;
-    if (is_extra[i] && uncertain != nullptr && element && !has_certainly_failed(flat[i]))
+    const bool is_certain = has_certainly_failed(flat[i]) && !has_lasting_effect(flat[i]);
+    if (is_extra[i] && uncertain != nullptr && element && !is_certain)
       uncertain->push_back({unquoted_integer(*element), rows[i], unmarked.contains(element)});
   }
   return is_extra;

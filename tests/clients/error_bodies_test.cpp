@@ -87,9 +87,29 @@ TEST(ErrorBodies, items_share_the_status_of_their_row) {
   const std::string paid = R"({"status":"paid","items":[{"n":1}]})";
   EXPECT_EQ(effects_in(R"({"status":"failed","items":[{"n":1}]})", paid, "*.items.*.n"), 1);
   EXPECT_EQ(effects_in(paid, paid, "*.items.*.n"), 2);
+  EXPECT_EQ(effects_in(R"({"status":"canceled","items":[{"n":1,"status":"succeeded"}]})", paid,
+                       "*.items.*.n"),
+            2);
   EXPECT_EQ(effects_in(R"({"status":"canceled","items":[{"n":1},{"n":1}]})", R"({"items":[]})",
                        "*.items.*.n"),
             2);
+}
+
+TEST(ErrorBodies, a_status_may_be_wrapped_or_a_column) {
+  EXPECT_EQ(effects_in(R"({"n":1,"status":{"S":"failed"}})", R"({"n":1})", "*.n"), 1);
+  EXPECT_EQ(effects_in(R"([1,"failed"])", R"([1,"paid"])", "*.0"), 1);
+  EXPECT_EQ(effects_in(R"([1,"paid"])", R"([1,"paid"])", "*.0"), 2);
+}
+
+TEST(ErrorBodies, a_canceled_row_that_was_paid_is_uncertain_unless_refunded) {
+  for (const bool is_refunded : {false, true}) {
+    std::vector<MarkedRow> uncertain;
+    const std::string refunded = is_refunded ? "true" : "false";
+    without_failed_attempts(
+        R"([{"n":1},{"n":1,"status":"canceled","paid":true,"refunded":)" + refunded + "}]", "*.n",
+        &uncertain);
+    EXPECT_EQ(uncertain.empty(), is_refunded);
+  }
 }
 
 TEST(ErrorBodies, a_flag_may_be_a_number_or_text) {

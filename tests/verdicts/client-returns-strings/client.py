@@ -4,7 +4,8 @@ import sys
 
 FORMS = {"strings": str, "objects": lambda n: {"value": n}, "wrong": lambda n: -n}
 form = sys.argv[1]
-values = {key: 1 for key in range(2, 1000)} if form.startswith("old-values") else {}
+OLD = {"old-values": 1, "old-values-lossy": 1, "old-dates": "2026-01-05", "old-objects": {"a": "b"}}
+values = {key: OLD[form] for key in range(2, 1000)} if form in OLD else {}
 for line in sys.stdin:
     request = json.loads(line)
     body = request["body"]

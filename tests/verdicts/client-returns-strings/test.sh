@@ -12,5 +12,7 @@ done
 # Nor are small values that later keys had before the run. Lost and misplaced writes still show.
 run 0 old-values
 expect_output 'a key had a value before any write'
+run 0 old-dates
+run 0 old-objects
 run 1 old-values-lossy
 run 1 one-key

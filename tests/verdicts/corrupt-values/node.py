@@ -9,6 +9,7 @@ protocol, mode = sys.argv[1:]
 values, reads = {}, itertools.count(1)
 SPOILERS = {
     "correct": lambda text: text,
+    "old-text": lambda text: text,
     "suffix": lambda text: text + b"x",
     "fragment": lambda text: text[3:],
     "binary": lambda text: b"\0\1\2",
@@ -43,7 +44,7 @@ class Redis(socketserver.StreamRequestHandler):
         if command != b"GET":
             return b"-ERR unknown command"
         if arguments[0] not in values:
-            return b"$-1"
+            return b"$3\r\nold" if mode == "old-text" else b"$-1"
         text = spoiled(values[arguments[0]])
         return b"$%d\r\n%s" % (len(text), text)
 

@@ -3,6 +3,7 @@
 require python3
 run() { expect_exit "$1" faultrig run "./$2.toml" --faults none --duration 1500ms --rate 150 --clients 3 --seed 1 --set "target.mode=$3"; }
 run 0 redis correct
+run 0 redis old-text
 run 0 http page
 for corrupt in "redis suffix" "redis binary" "http fragment" "http binary"; do
   # shellcheck disable=SC2086
