@@ -40,9 +40,8 @@ endif()
 # Tests are quick unless they match INTEGRATION, a filter of GoogleTest; with `*`, the program is not built for them.
 # Property tests use a fixed seed; RC_PARAMS="seed=N" selects another.
 # Tests that match IN_CONTAINERS share a Docker engine, so ctest runs them as one test, NAME.in_containers.
-# resources.json limits the number of concurrent engines and live runs. An ordinary run takes two of four slots, and a
-# short scenario of verdicts/ takes one. Tests that queue for a resource get a high COST so that they start first,
-# especially those for the engine, whose queue is the longest.
+# resources.json limits the number of concurrent engines and live runs. Tests that queue for a resource get a high COST
+# so that they start first, especially those for the engine, whose queue is the longest.
 function(faultrig_tests name folder)
   cmake_parse_arguments(PARSE_ARGV 2 suite "" "IN_CONTAINERS" "DEPENDS;PROPERTIES;INTEGRATION;EXCLUDE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*_test.cpp
@@ -126,26 +125,26 @@ faultrig_tests(campaign campaign DEPENDS faultrig_campaign
                            WorkloadBugs.*/bcast_* WorkloadBugs.*/causal_*)
 # Suites: unit tests, and tests through the built program.
 faultrig_tests(suite suite DEPENDS faultrig_test_support faultrig_commands
-               PROPERTIES RESOURCE_GROUPS runs:2)
+               PROPERTIES RESOURCE_GROUPS runs:1)
 add_dependencies(suite_tests faultrig ${bundled_targets})
 # Grading: unit tests, and the built program on folders of submissions. Hostile submissions load the host so heavily
-# that these tests take all slots for live runs.
+# that these tests take both slots for live runs.
 faultrig_tests(grading grading DEPENDS faultrig_test_support faultrig_commands
                INTEGRATION MitLabs.* ClassOfTen.* GradedThreads.* WorkWithThreads.* SimulatedGoroutines.* SimulatedNode.*
                            LongBuild.* ShippedLabs.* Starters.* StudentModels.* TimeLimits.*
-               PROPERTIES RESOURCE_GROUPS runs:4 TIMEOUT 900 COST 2000)
+               PROPERTIES RESOURCE_GROUPS runs:2 TIMEOUT 900 COST 2000)
 add_dependencies(grading_tests faultrig ${bundled_targets})
 # All solutions of MIT's labs, among them the correct but unusual ones, which must get full marks.
 find_program(FAULTRIG_GO go)
 if(FAULTRIG_GO AND NOT FAULTRIG_SANITIZER)
   foreach(lab mit-kvsrv mit-raft mit-kv mit-shardkv)
     add_test(NAME grading.${lab} COMMAND faultrig_program lab check ${lab} --results ${PROJECT_BINARY_DIR}/lab_checks)
-    set_tests_properties(grading.${lab} PROPERTIES LABELS slow RESOURCE_GROUPS runs:4 TIMEOUT 3600)
+    set_tests_properties(grading.${lab} PROPERTIES LABELS slow RESOURCE_GROUPS runs:2 TIMEOUT 3600)
   endforeach()
 endif()
 add_test(NAME grading.raft_variants COMMAND faultrig_program lab check raft --seeds 1..15 --solution pre-vote
          --solution leases --results ${PROJECT_BINARY_DIR}/lab_checks)
-set_tests_properties(grading.raft_variants PROPERTIES LABELS slow RESOURCE_GROUPS runs:4 TIMEOUT 3600)
+set_tests_properties(grading.raft_variants PROPERTIES LABELS slow RESOURCE_GROUPS runs:2 TIMEOUT 3600)
 # Nodes that are programs in any language.
 faultrig_tests(stepped stepped DEPENDS faultrig_live faultrig_campaign INTEGRATION Kits/* GoCrash.* EndlessPrograms.*)
 # End-to-end tests of the built programs. Live runs mostly wait, so two can run alongside other tests.
@@ -157,7 +156,7 @@ faultrig_tests(end_to_end end_to_end DEPENDS faultrig_test_support faultrig_comm
                            Run.a_clean_causal_store_* Run.nodes_that_never_agree_* Run.a_workload_brings_*
                            Searched.a_workload_in_a_file_* Searched.an_order_that_fails_*
                            Simulated.a_run_is_held_to_* Simulated.every_bundled_target_*
-               PROPERTIES RESOURCE_GROUPS runs:2)
+               PROPERTIES RESOURCE_GROUPS runs:1)
 add_dependencies(end_to_end_tests faultrig ${bundled_targets})
 # Against sshd in network namespaces: needs root and openssh-server, and is skipped without them. These tests
 # mostly wait, so they run one at a time, but beside others.
@@ -172,7 +171,7 @@ faultrig_tests(vm vm DEPENDS faultrig_test_support faultrig_live INTEGRATION *
 add_dependencies(vm_tests faultrig faultrig_agent raft_kv dynamo bank_2pc)
 # In a deterministic VM: needs QEMU and Debian's kernel, and is skipped without them.
 faultrig_tests(machine machine DEPENDS faultrig_test_support faultrig_live INTEGRATION *
-               PROPERTIES RESOURCE_GROUPS runs:4 LABELS machine TIMEOUT 900 COST 2000)
+               PROPERTIES RESOURCE_GROUPS runs:2 LABELS machine TIMEOUT 900 COST 2000)
 add_dependencies(machine_tests faultrig raft_kv)
 add_executable(racy_ids machine/racy_ids.cpp)
 add_test(NAME machine.planted_race COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/machine/planted_race
@@ -182,7 +181,7 @@ add_test(NAME machine.pairs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/machine/pairs
 set_tests_properties(machine.planted_race machine.pairs PROPERTIES
                      SKIP_RETURN_CODE 77 LABELS "systems;machine" TIMEOUT 3600)
 # One scenario suite over every backend.
-faultrig_tests(parity parity DEPENDS faultrig_test_support faultrig_live PROPERTIES RESOURCE_GROUPS runs:2
+faultrig_tests(parity parity DEPENDS faultrig_test_support faultrig_live PROPERTIES RESOURCE_GROUPS runs:1
                IN_CONTAINERS *docker*:bridge* INTEGRATION *)
 add_dependencies(parity_tests faultrig raft_kv bank_2pc)
 # Containers, on a private engine: needs root and Debian's docker.io.
@@ -209,7 +208,7 @@ if(NOT FAULTRIG_SANITIZER)
   endforeach()
   set_tests_properties(package.make PROPERTIES FIXTURES_SETUP packages LABELS package COST 4000)
   set_tests_properties(package.without_libc package.wheel package.bookworm package.trixie PROPERTIES
-                       FIXTURES_REQUIRED packages SKIP_RETURN_CODE 77 LABELS package TIMEOUT 900 COST 2000 RESOURCE_GROUPS runs:2)
+                       FIXTURES_REQUIRED packages SKIP_RETURN_CODE 77 LABELS package TIMEOUT 900 COST 2000 RESOURCE_GROUPS runs:1)
   set_tests_properties(package.in_containers PROPERTIES DEPENDS package.bookworm)
   set_tests_properties(package.bookworm package.trixie package.in_containers PROPERTIES LABELS package_slow)
 endif()
@@ -346,7 +345,7 @@ add_test(NAME docs.schemas COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DI
          $<TARGET_FILE:faultrig_program>)
 set_tests_properties(docs.schemas PROPERTIES SKIP_RETURN_CODE 77)
 add_test(NAME docs.commands COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/docs/commands_test.py ${PROJECT_BINARY_DIR})
-set_tests_properties(docs.commands PROPERTIES RESOURCE_GROUPS runs:2 TIMEOUT 1200 COST 2000)
+set_tests_properties(docs.commands PROPERTIES RESOURCE_GROUPS runs:1 TIMEOUT 1200 COST 2000)
 add_test(NAME docs.slow_commands COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/docs/commands_test.py
          ${PROJECT_BINARY_DIR} --slow)
 set_tests_properties(docs.slow_commands PROPERTIES LABELS systems TIMEOUT 3600 RUN_SERIAL TRUE)
@@ -354,7 +353,7 @@ add_test(NAME clients.tls_and_secrets COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/system
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/tls_and_secrets http json)
 add_test(NAME systems.tls_and_logins COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/tls_and_logins
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/tls_and_logins etcd redis nats postgres mysql)
-set_tests_properties(clients.tls_and_secrets PROPERTIES SKIP_RETURN_CODE 77 RESOURCE_GROUPS runs:2 TIMEOUT 600)
+set_tests_properties(clients.tls_and_secrets PROPERTIES SKIP_RETURN_CODE 77 RESOURCE_GROUPS runs:1 TIMEOUT 600)
 set_tests_properties(systems.tls_and_logins PROPERTIES SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 3600 RUN_SERIAL TRUE)
 add_test(NAME packages.come_with_dependencies COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/dependencies
          ${PROJECT_SOURCE_DIR}/targets/unpack_packages)
