@@ -169,7 +169,7 @@ bool speaks_for_itself(const Value& row, std::string_view step) {
   constexpr std::string_view wrappers[] = {"node",  "data", "attributes", "result", "response",
                                            "value", "doc",  "_source",    "body",   "fields"};
   const auto is_result = [](const Value::Field& field) {
-    return (is_status(field) && field.second != Value("ok")) ||
+    return marks_unfinished(field) || (is_status(field) && marks_success(field)) ||
            (field.first != "ok" && strings::is_among(field.first, success_flags));
   };
   return has_certainly_failed(row) ||

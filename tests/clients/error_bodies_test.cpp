@@ -78,6 +78,7 @@ TEST(ErrorBodies, a_row_has_its_own_status_and_not_that_of_a_record_inside_it) {
   EXPECT_EQ(effects_in(row("failed", "paid"), row("succeeded", "paid"), "*.order.n"), 1);
   EXPECT_EQ(effects_in(row("pending", "paid"), row("succeeded", "paid"), "*.order.n"), 1);
   EXPECT_EQ(effects_in(row("ok", "failed"), row("ok", "paid"), "*.order.n"), 1);
+  EXPECT_EQ(effects_in(row("open", "failed"), row("open", "paid"), "*.order.n"), 1);
   EXPECT_EQ(effects_in(R"({"status":"success","data":{"n":1,"status":"failed"}})",
                        R"({"status":"success","data":{"n":1}})", "*.data.n"),
             1);
