@@ -196,7 +196,9 @@ class LiveRunner final : public InProcessRunner {
       // Some mistakes, such as a wrong column, also show without a transcript.
       std::optional<Transcript> transcript = read_transcript(folder.path());
       if (!transcript && plan.keep_last.count() == 0) transcript.emplace("");
-      if (transcript) doubt_misread_responses(run, *transcript, workload, client);
+      for (std::string& page : clients->last_list) page = clients->secrets.masked(page);
+      if (transcript)
+        doubt_misread_responses(run, *transcript, workload, client, clients->last_list);
     }
     if (run.judgement.validity == Validity::invalid && has_user_setup(plan, experiment.manifest)) {
       doubt_idle_workers(run, experiment.manifest);

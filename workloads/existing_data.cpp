@@ -64,6 +64,7 @@ constexpr Duration steady_count_gap = std::chrono::milliseconds(250);
 constexpr Duration busy_count_gap = std::chrono::seconds(2);
 // A key that cannot be read so many times in a row is written all the same.
 constexpr int key_was_read = 20;
+constexpr std::size_t max_plain_values = 10'000;
 constexpr std::int64_t offset_step = 10'000;
 constexpr const char* old_item_error = "abort: this item was in the queue before the run";
 
@@ -79,9 +80,10 @@ std::int64_t offset_of_run(std::int64_t start_second) {
   return unlikely_number + step * offset_step;
 }
 
+constexpr std::int64_t first_small_offset = 10'100, small_offset_step = 300, small_offsets = 60;
+
 std::int64_t offset_for_16_bits(std::int64_t offset) {
-  constexpr std::int64_t first = 10'100, step = 300, offsets = 60;
-  return first + offset / offset_step % offsets * step;
+  return first_small_offset + offset / offset_step % small_offsets * small_offset_step;
 }
 
 bool is_not_found(const Value& body) {
@@ -119,7 +121,11 @@ class WithoutExistingData final : public ForwardingCodec {
       data_->plain_keys.insert(key);
     }
     if (data_->kind == DataKind::keys && invocation.f != "read") updated_keys_.insert(key);
-    if (!data_->is_shifted(key)) return body;
+    if (!data_->is_shifted(key)) {
+      if (invocation.f == "write" && plain_values_.size() < max_plain_values)
+        plain_values_.insert(invocation.value);
+      return body;
+    }
     if (invocation.f == "write" || invocation.f == "cas") ++possible_updates_;
     for (const char* field : {"value", "from", "to"}) {
       if (!body.field_or_nil(field).is_integer()) continue;
@@ -132,6 +138,8 @@ class WithoutExistingData final : public ForwardingCodec {
     data_->has_written = data_->has_written || body.string_or("type", "") == "write_ok";
     const Value key = invocation.key.value_or(Value());
     if (invocation.f == "read" && is_wrong_path(body)) return read_path_mistake();
+    if (invocation.f == "read" && (value != nullptr ? value->is_nil() : is_not_found(body)))
+      empty_keys_.emplace(invocation.node, key);
     if (value == nullptr) {
       Completion completion = ForwardingCodec::reply(invocation, body);
       if ((invocation.f == "write" || invocation.f == "cas") && data_->is_shifted(key) &&
@@ -265,11 +273,16 @@ class WithoutExistingData final : public ForwardingCodec {
     // `value_bytes` pads a number to a string, such as "42:kdhb".
     const std::string_view text = value.is_string() ? std::string_view(value.as_string()) : "";
     const std::size_t digits = text.find_first_not_of("0123456789");
-    const bool is_padded = digits != 0 && digits != text.npos && text[digits] == ':';
+    const bool is_padded = digits != 0 && digits != text.npos && text[digits] == ':' &&
+                           text.find_first_of("0123456789", digits) == text.npos;
     if (is_padded || ((value.is_list() || value.is_map()) && !is_old_structure(value, key)))
       return value;
+    // A key that was empty has no old data, so this is a write that has gone astray.
+    if (empty_keys_.contains({node_, key}) && plain_values_.contains(value)) return value;
     if (!data_->has_values && !data_->plain_keys.contains(key)) {
       data_->has_values = true;
+      // Cells that begin at 0 may be narrow, and may cut a large number off without an error.
+      if (value == Value(0)) data_->offset = offset_for_16_bits(data_->offset);
       if (is_between(value, data_->offset, data_->offset + offset_step - 1))
         data_->offset += offset_step;
     }
@@ -292,6 +305,8 @@ class WithoutExistingData final : public ForwardingCodec {
   mutable bool was_value_rejected_ = false, has_read_own_value_ = false,
                has_old_structures_ = false;
   mutable std::set<Value> updated_keys_;
+  mutable std::set<Value> plain_values_;                        // written without the offset
+  mutable std::set<std::pair<std::string, Value>> empty_keys_;  // as some node has shown them
   mutable std::map<std::pair<std::string, Value>, std::set<Value>> old_values_;  // by node and key
 };
 
@@ -583,10 +598,14 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
   return data;
 }
 
-Value without_run_offset(const Value& value) {
-  return is_between(value, unlikely_number, max_reachable_row)
-             ? Value(value.as_integer() % offset_step)
-             : value;
+Value RunOffset::remove_from(const Value& value) {
+  if (is_between(value, unlikely_number, max_reachable_row))
+    return value.as_integer() % offset_step;
+  if (!is_between(value, first_small_offset, unlikely_number)) return value;
+  const std::int64_t number = value.as_integer();
+  if (!small_ && number < first_small_offset + small_offsets * small_offset_step)
+    small_ = number - (number - first_small_offset) % small_offset_step;
+  return number - small_.value_or(0);
 }
 
 std::string describe_avoidance(const ExistingData& data) {

@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "workloads/workload.hpp"
@@ -23,8 +24,16 @@ struct ExistingData;
 
 // If the first read never succeeds, clients use numbers above this one, which old data hardly has.
 inline constexpr std::int64_t unlikely_number = 1'000'000;
-// Returns a register's value as the history records it, without the offset that clients may add.
-Value without_run_offset(const Value& value);
+
+// Works out the offset that clients may have added to the values of registers.
+class RunOffset {
+ public:
+  // Returns a value as the history records it. Takes the values in the order of their reads.
+  Value remove_from(const Value& value);
+
+ private:
+  std::optional<std::int64_t> small_;  // the offset, if it suits 16 bits
+};
 
 // What `avoid_existing_data` needs to know about the clients and the run.
 struct ClientFacts {

@@ -76,6 +76,7 @@ struct ClientRun {
   RowCounts row_counts;              // of the latest list
   std::optional<bool> is_keyed_by_element;  // see listed_rows.hpp; known once a list has some rows
   std::vector<MarkedRow> marked_rows;       // those that were left out of the latest list
+  std::vector<std::string> last_list;       // the bodies of the latest list's pages
   std::string reused_etag;  // describes the first one that reads showed with two values of a key
 
   // Returns whether a rejected handshake or login would now count as a configuration error, as it

@@ -43,6 +43,16 @@ bool is_absolute_url(std::string_view text) {
   return text.starts_with("http://") || text.starts_with("https://");
 }
 
+// A list of links, as in FHIR, OpenStack and the OGC's APIs. Returns "" if none is the next page.
+std::string next_in_links(const Value& links) {
+  if (!links.is_list()) return "";
+  for (const Value& link : links.as_list()) {
+    if (link.is_map() && link.string_or("rel", link.string_or("relation", "")) == "next")
+      return link.string_or("href", link.string_or("url", ""));
+  }
+  return "";
+}
+
 // Django REST framework, JSON:API, HAL, Laravel and OData. A cursor in such a field is not a URL.
 std::string next_in_body(const std::string& text) {
   if (text.find("next") == text.npos) return "";
@@ -58,10 +68,11 @@ std::string next_in_body(const std::string& text) {
       if (is_absolute_url(found) || found.starts_with('/') || found.find('?') != found.npos)
         return found;
     }
+    const std::string next = next_in_links(body.field_or_nil("links"));
+    return next.empty() ? next_in_links(body.field_or_nil("link")) : next;
   } catch (const JsonError&) {
     return "";
   }
-  return "";
 }
 
 // Paging repeats a row on the next page, or on any later one while the list changes. Any other

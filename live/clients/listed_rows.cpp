@@ -83,9 +83,14 @@ bool names_failed_attempt(const std::string& json) {
          std::ranges::any_of(effect_flags, is_named);
 }
 
+// A protobuf enum puts its own name first, as in CHARGE_STATUS_FAILED.
 bool is_failed_status(const Value& value) {
-  return value.is_string() &&
-         strings::is_among(strings::lower_case(value.as_string()), statuses_without_effect);
+  if (!value.is_string()) return false;
+  const std::string text = strings::lower_case(value.as_string());
+  const std::size_t word = text.rfind('_') + 1;
+  const std::string_view prefix = std::string_view(text).substr(0, word);
+  return (prefix.empty() || prefix.ends_with("status_") || prefix.ends_with("state_")) &&
+         strings::is_among(text.substr(word), statuses_without_effect);
 }
 
 bool marks_failed_attempt(const Value::Field& field) {
@@ -97,6 +102,8 @@ bool marks_failed_attempt(const Value::Field& field) {
     return name == "is_duplicate" || name == "isduplicate" || name == "duplicate" ||
            (field.second == Value(true) && strings::is_among(name, statuses_without_effect));
   }
+  if (name == "attributes" && field.second.is_map())  // JSON:API nests a row's own fields
+    return std::ranges::any_of(field.second.as_map(), marks_failed_attempt);
   if (!strings::is_among(name, status_names)) return false;
   // Drivers and lookup tables wrap a status, as in {"S": "failed"}.
   if (field.second.is_map() && (name == "status" || name == "state"))
@@ -140,6 +147,9 @@ bool is_unfinished(const Value& row) {
 
 // A canceled order may have been charged all the same.
 bool has_lasting_effect(const Value& row) {
+  if (const Value* const attributes = row.find("attributes")) {
+    if (has_lasting_effect(*attributes)) return true;
+  }
   const auto is_effect = [](const Value::Field& field) {
     return strings::is_among(field.first, effect_flags) && is_true_flag(field.second);
   };

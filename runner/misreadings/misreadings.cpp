@@ -26,7 +26,7 @@ void note_joined_read(JudgedRun& run, const Options& client) {
 }  // namespace
 
 void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const Workload& workload,
-                             const Options& client) {
+                             const Options& client, const std::vector<std::string>& last_list) {
   std::vector<const Checker*> violated;
   for (const Verdict& verdict : run.judgement.verdicts) {
     if (verdict.validity != Validity::invalid) continue;
@@ -35,7 +35,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
     if (checker == workload.checkers.end()) return;  // it does not depend on the responses
     violated.push_back(checker->get());
   }
-  const InvalidRun invalid(run, transcript, client, std::move(violated));
+  const InvalidRun invalid(run, transcript, client, last_list, std::move(violated));
   for (const auto explain : {explain_by_formatted_values,
                              explain_by_base64,
                              explain_by_other_field,
@@ -88,7 +88,8 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_open_transaction,
                              explain_by_unseen_updates,
                              explain_by_shared_idempotency_key,
-                             explain_by_missing_id}) {
+                             explain_by_missing_id,
+                             explain_by_unusual_rows}) {
     const std::string explanation = explain(invalid);
     if (explanation.empty()) continue;
     return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);

@@ -9,14 +9,18 @@
 // of checks.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "experiment/checked_run.hpp"
 #include "harness/transcript.hpp"
 
 namespace faultrig {
 
 // Makes an invalid run unknown if its anomaly may come from misinterpreted responses, such as a
-// value taken from the wrong field, and says what to change in [client].
+// value taken from the wrong field, and says what to change in [client]. `last_list` has the pages
+// of the last list that was read, which the transcript cuts short.
 void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const Workload& workload,
-                             const Options& client);
+                             const Options& client, const std::vector<std::string>& last_list);
 
 }  // namespace faultrig

@@ -41,8 +41,9 @@ std::map<std::string, Value> fields_of_response(const std::string& text) {
 }  // namespace
 
 InvalidRun::InvalidRun(const JudgedRun& run, const Transcript& transcript, const Options& client,
+                       const std::vector<std::string>& last_list,
                        std::vector<const Checker*> violated)
-    : run_(run), client_(client), violated_(std::move(violated)) {
+    : run_(run), client_(client), last_list_(last_list), violated_(std::move(violated)) {
   const auto operations = run.history.operations();
   for (std::size_t index = 0; index < operations.size(); ++index) {
     if (operations[index].outcome != Outcome::ok) continue;

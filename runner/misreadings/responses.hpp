@@ -31,10 +31,12 @@ struct SuccessResponse {
 class InvalidRun {
  public:
   InvalidRun(const JudgedRun& run, const Transcript& transcript, const Options& client,
-             std::vector<const Checker*> violated);
+             const std::vector<std::string>& last_list, std::vector<const Checker*> violated);
 
   const RunRecord& record() const { return run_.record; }
   const Options& client() const { return client_; }
+  // The whole bodies of the pages of the last list that was read over HTTP, with secrets masked.
+  const std::vector<std::string>& last_list() const { return last_list_; }
   // Returns the responses to successful operations, by kind of operation and in history order.
   const std::map<std::string, std::vector<SuccessResponse>>& responses() const {
     return responses_;
@@ -58,6 +60,7 @@ class InvalidRun {
  private:
   const JudgedRun& run_;
   const Options& client_;
+  const std::vector<std::string>& last_list_;
   std::vector<const Checker*> violated_;
   std::map<std::string, std::vector<SuccessResponse>> responses_;
 };
@@ -162,6 +165,14 @@ std::string explain_by_row_order(const InvalidRun& run);
 // Returns advice if the anomaly disappears when rows with a mark such as `"active": false` count as
 // deleted, and otherwise "".
 std::string explain_by_soft_deletes(const InvalidRun& run);
+
+// Returns the elements with several rows of which no two look like effects, each with a phrase on
+// how its rows differ. See unusual_rows.cpp.
+std::map<Value, std::string> find_unusual_rows(const std::vector<std::string>& pages,
+                                               std::string_view answer);
+// Returns advice if the anomaly disappears without the extra rows of those elements, and otherwise
+// "".
+std::string explain_by_unusual_rows(const InvalidRun& run);
 
 // Returns advice if {key} is sent under a name and all keys share one value, and otherwise "". See
 // wrong_keys.cpp.

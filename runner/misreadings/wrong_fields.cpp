@@ -51,6 +51,7 @@ std::vector<Operation> reading_field(const std::string& path,
   }
   std::size_t changed = 0, foreign = 0;
   std::optional<std::int64_t> initial_count;
+  RunOffset offset;
   for (const SuccessResponse& response : responses) {
     const auto field = response.fields.find(path);
     if (field == response.fields.end()) continue;
@@ -62,7 +63,7 @@ std::vector<Operation> reading_field(const std::string& path,
       continue;
     }
     if (operation.f == "read" && operation.key) {
-      value = without_run_offset(value);
+      value = offset.remove_from(value);
       if (!written.contains(Value::list({*operation.key, value}))) {  // it may be old data
         value = Value();
         ++foreign;

@@ -98,6 +98,9 @@ TEST(ErrorBodies, items_share_the_status_of_their_row) {
 
 TEST(ErrorBodies, a_status_may_be_wrapped_or_a_column) {
   EXPECT_EQ(effects_in(R"({"n":1,"status":{"S":"failed"}})", R"({"n":1})", "*.n"), 1);
+  EXPECT_EQ(effects_in(R"({"n":1,"status":"CHARGE_STATUS_SKIPPED"})", R"({"n":1})", "*.n"), 1);
+  EXPECT_EQ(effects_in(R"({"n":1,"status":"MAIL_SKIPPED"})", R"({"n":1})", "*.n"), 2);
+  EXPECT_EQ(effects_in(R"({"n":1,"attributes":{"status":"skipped"}})", R"({"n":1})", "*.n"), 1);
   EXPECT_EQ(effects_in(R"([1,"failed"])", R"([1,"paid"])", "*.0"), 1);
   EXPECT_EQ(effects_in(R"([1,"paid"])", R"([1,"paid"])", "*.0"), 2);
 }

@@ -23,6 +23,9 @@ TEST(HttpPages, the_next_page_is_on_the_same_node) {
   EXPECT_EQ(page_after("", R"({"@odata.nextLink": "/b"})"), "/b");
   EXPECT_EQ(page_after("", R"({"next_page": "/b"})"), "/b");
   EXPECT_EQ(page_after("", R"({"next_page": 2, "meta": {"next": "/b"}})"), "/b");
+  EXPECT_EQ(page_after("", R"({"link": [{"relation": "next", "url": "/b"}]})"), "/b");
+  EXPECT_EQ(page_after("", R"({"links": [{"rel": "self"}, {"rel": "next", "href": "/b"}]})"), "/b");
+  EXPECT_EQ(page_after("", R"({"links": [{"rel": "last", "href": "/next"}]})"), "");
   EXPECT_EQ(page_after("", R"({"next": null})"), "");
   EXPECT_EQ(page_after("", R"({"next": "a-cursor"})"), "");
   EXPECT_EQ(page_after("", R"({"next": "/b\r\nHeader: 1"})"), "");

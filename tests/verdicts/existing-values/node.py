@@ -37,7 +37,12 @@ def route(method, path):
             items[key] = int(argument[0])
         if mode == "constant":
             return 200, 7
-        return 200, items.get(key, 0 if mode.startswith(("zero", "narrow")) else None)
+        if mode == "zero-16-bits":
+            return 200, items.get(key, 0) % 2**16
+        if mode == "leaks" and key not in items and items:
+            return 200, next(iter(items.values()))
+        default = 0 if mode.startswith("zero") else 1 if mode.startswith("narrow") else None
+        return 200, items.get(key, default)
 
 
 serve(route)

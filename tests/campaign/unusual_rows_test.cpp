@@ -1,0 +1,101 @@
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <array>
+
+#include "checkers/strings.hpp"
+#include "runner/misreadings/responses.hpp"
+
+namespace faultrig {
+namespace {
+
+// In a row's text, `@` stands for its element and `#` for its own number.
+std::string list_with(const std::string& ordinary, const std::vector<std::string>& rows_of_0,
+                      int others = 30) {
+  std::vector<std::string> rows;
+  const auto add = [&](const std::string& row, int element) {
+    rows.push_back(strings::replace_all(strings::replace_all(row, "@", std::to_string(element)),
+                                        "#", std::to_string(rows.size() + 1)));
+  };
+  for (const std::string& row : rows_of_0) add(row, 0);
+  for (int element = 1; element <= others; ++element) add(ordinary, element);
+  return fmt::format("[{}]", fmt::join(rows, ","));
+}
+
+std::string difference(const std::string& ordinary, const std::string& extra) {
+  const std::string row = R"({"id":#,"n":@,)" + ordinary + "}";
+  const auto found = find_unusual_rows({list_with(row, {R"({"id":#,"n":@,)" + extra + "}", row})},
+                                       "*.n");
+  return found.empty() ? "" : found.at(0);
+}
+
+TEST(UnusualRows, any_mark_that_other_requests_lack_puts_a_duplicate_in_doubt) {
+  const std::vector<std::array<std::string, 3>> marks = {
+      {R"("deletedAt":null)", R"("deletedAt":"2027-01-09")", "deletedAt"},
+      {R"("payment":{"status":"ok"})", R"("payment":{"status":"failed"})", "payment.status"},
+      {R"("zustand":"gebucht")", R"("zustand":"storniert")", "zustand"},
+      {R"("status":1)", R"("status":3)", "status"},
+      {R"("charge":"ch_#")", R"("charge":null)", "charge"},
+      {R"("amount":#)", R"("amount":-#)", "amount"},
+      {R"("errors":[])", R"("errors":["timeout"])", "errors"},
+      {R"("live":true)", R"("live":false)", "live"},
+      {R"("PaidAt":"2027-01-0#")", R"("PaidAt":"0001-01-01T00:00:00Z")", "PaidAt"},
+      {R"("mail":"sent")", R"("mail":"bounced")", "mail"}};
+  for (const auto& [ordinary, extra, field] : marks)
+    EXPECT_TRUE(strings::contains(difference(ordinary, extra), "`" + field + "`")) << extra;
+}
+
+TEST(UnusualRows, a_second_effect_may_differ_in_its_id_time_origin_and_receipt) {
+  const std::vector<std::array<std::string, 2>> effects = {
+      {R"("status":"paid")", R"("status":"paid")"},
+      {R"("at":"12:00")", R"("at":"12:01")"},
+      {R"("pid":40)", R"("pid":52)"},
+      {R"("retries":0)", R"("retries":2)"},
+      {R"("worker":"main")", R"("worker":"spare")"},
+      {R"("redelivered":false)", R"("redelivered":true)"},
+      {R"("amount":5,"mail":"sent")", R"("amount":5,"mail":"skipped")"}};
+  for (const auto& [ordinary, extra] : effects) EXPECT_EQ(difference(ordinary, extra), "") << extra;
+}
+
+TEST(UnusualRows, two_ordinary_rows_are_a_duplicate_beside_an_unusual_one) {
+  const std::string paid = R"({"n":@,"is":"paid"})", odd = R"({"n":@,"is":"odd"})";
+  EXPECT_EQ(find_unusual_rows({list_with(paid, {odd, odd, paid})}, "*.n").size(), 1);
+  EXPECT_EQ(find_unusual_rows({list_with(paid, {odd, paid, paid})}, "*.n").size(), 0);
+}
+
+TEST(UnusualRows, a_field_whose_words_all_differ_is_no_mark) {
+  std::string rows = R"({"n":0,"token":"zz"})";
+  for (char letter = 'a'; letter <= 'z'; ++letter)
+    rows += fmt::format(R"(,{{"n":{},"token":"{}"}})", letter - 'a', letter);
+  EXPECT_TRUE(find_unusual_rows({"[" + rows + "]"}, "*.n").empty());
+}
+
+TEST(UnusualRows, the_mark_may_be_around_the_row_in_a_column_or_on_another_page) {
+  const std::string order = R"({"gone":false,"items":[{"n":@}]})";
+  const std::string gone = R"({"gone":true,"items":[{"n":@}]})";
+  EXPECT_EQ(find_unusual_rows({list_with(order, {order}), list_with("", {gone}, 0)}, "*.items.*.n")
+                .size(),
+            1);
+  const std::string tuple = R"([@,"done"])";
+  EXPECT_EQ(find_unusual_rows({list_with(tuple, {tuple, R"([@,"lapsed"])"})}, "*.0").size(), 1);
+}
+
+TEST(UnusualRows, the_fields_of_a_page_are_not_those_of_its_rows) {
+  const std::string row = R"({"n":@})";
+  EXPECT_TRUE(find_unusual_rows({R"({"more":true,"rows":)" + list_with(row, {row}) + "}",
+                                 R"({"more":false,"rows":[{"n":0}]})"},
+                                "rows.*.n")
+                  .empty());
+}
+
+TEST(UnusualRows, without_a_control_rows_are_compared_with_each_other) {
+  const std::string ledger = R"({"n":@,"side":"debit"},{"n":@,"side":"credit"})";
+  const auto found = find_unusual_rows({list_with(ledger, {ledger, ledger})}, "*.n");
+  EXPECT_FALSE(found.contains(0));
+  EXPECT_EQ(found.at(1), R"(`side` is "debit" in one and "credit" in another)");
+  const std::string twice = R"({"n":@,"id":#},{"n":@,"id":#0})";
+  EXPECT_TRUE(find_unusual_rows({list_with(twice, {})}, "*.n").empty());
+}
+
+}  // namespace
+}  // namespace faultrig
