@@ -169,7 +169,8 @@ class CampaignLoop {
     if (has_finding) strategy_.preview(*trial);
     if (!request.is_stored) review(*trial);
     // The interruption came during its control runs.
-    if (!trial->unconfirmed.empty() && options_.cancellation.is_by_signal()) is_cancelled_ = true;
+    const bool is_open = !trial->unconfirmed.empty() || trial->result.validity == Validity::unknown;
+    if (is_open && options_.cancellation.is_by_signal()) is_cancelled_ = true;
     if (options_.observe) options_.observe(*trial);
     if (is_cut_short && !has_finding) return;
     record(index, std::move(*trial), std::move(controls));

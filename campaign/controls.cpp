@@ -495,6 +495,10 @@ std::vector<Trial> ControlRuns::review_page_size(Trial& trial, const std::string
   remove_stalls(plain, record);
   std::optional<Trial> control = missing_work_.repeat_if_unpaged(
       trial, plain, checked_controls(runner_, trial, cancellation_));
+  if (!control && cancellation_.is_requested()) {
+    trial.run.record.warnings.emplace_back(
+        "faultrig was stopped before a control run had shown whether the list has pages");
+  }
   if (!control) return {};
   std::vector<Trial> runs;
   if (control->result.validity == Validity::invalid) runs = review_findings(*control);

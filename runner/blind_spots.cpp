@@ -20,6 +20,7 @@
 #include "reports/words.hpp"
 #include "runner/balance_jumps.hpp"
 #include "runner/composite_ids.hpp"
+#include "runner/frozen_replicas.hpp"
 #include "workloads/applications.hpp"
 
 namespace faultrig {
@@ -352,6 +353,16 @@ void doubt_replaced_values(JudgedRun& run) {
   run.record.warnings.push_back(reason);
 }
 
+void doubt_frozen_replica(JudgedRun& run) {
+  if (run.record.plan.workload_options.has("consistency")) return;
+  const auto node = find_frozen_replica(run.history.operations(), run.record.faults);
+  if (!node) return;
+  doubt_activity(run, fmt::format("{} stopped showing new writes, also while no fault was active; "
+                                  "set `workload.consistency` to \"linearizable\" if reads are "
+                                  "never stale, or else to \"eventual\"",
+                                  *node));
+}
+
 bool have_all_requests_failed(const JudgedRun& run, std::size_t failed_rows) {
   const std::set<std::int64_t>& failed = run.record.declined_elements;
   return !failed.empty() && failed_rows >= failed.size() &&
@@ -420,6 +431,7 @@ void warn_of_blind_spots(JudgedRun& run) {
     doubt_errors_of_missing_keys(run);
     return doubt_unreadable_values(run);
   }
+  if (plan.workload == "fencing") doubt_frozen_replica(run);
   if (plan.workload == "delete") return doubt_replaced_values(run);
   if (plan.workload == "unique_ids") return doubt_composite_ids(run);
   std::string warning = plan.workload == "bank"      ? blind_spot_of_bank(run)

@@ -87,12 +87,13 @@ std::size_t backlog_of(const BrokenInvariant& broken, const TargetManifest& mani
   return static_cast<std::size_t>(count.number_in(broken.what, 1).value_or(1));
 }
 
-// Whether an eventual invariant has a row left for every update, and the only other anomalies are
-// such invariants and workers that do not run.
+// Whether an eventual invariant has kept all its rows, at least as many as there were updates, and
+// the only other anomalies are such invariants and workers that do not run.
 bool has_untouched_backlog(const JudgedRun& run, const TargetManifest& manifest) {
   std::set<std::size_t> rows;
-  for (const BrokenInvariant& broken : run.record.broken_invariants)
-    rows.insert(backlog_of(broken, manifest));
+  for (const BrokenInvariant& broken : run.record.broken_invariants) {
+    if (!broken.has_partly_drained) rows.insert(backlog_of(broken, manifest));
+  }
   const auto is_explained = [&](const Verdict& verdict) {
     return verdict.validity != Validity::invalid || verdict.checker == checks::invariants ||
            is_about_workers(verdict, run.record, manifest);
@@ -128,6 +129,14 @@ bool reports_wrong_port(const std::string& line, const RunRecord& record,
   });
 }
 
+// An error before such a line came while the service was starting.
+bool reports_connection(const std::string& line) {
+  static const LogExpression connected(R"(\b(re)?connected\b)");
+  const std::string text = strings::lower_case(line);
+  return connected.matches_line(text) &&
+         !strings::contains_any(text, {"not ", "n't ", "error", "fail", "false"});
+}
+
 // Returns what a worker still logs at the end if it has a wrong login, database or address, which
 // no fault changes. Otherwise returns an empty string.
 std::string rejected_settings(const RunRecord& record, const TargetManifest& manifest) {
@@ -142,7 +151,7 @@ std::string rejected_settings(const RunRecord& record, const TargetManifest& man
     int lines_left = last_messages;
     for (const std::string& line : node.log_tail | std::views::reverse) {
       if (line.empty() || line.starts_with(' ') || line.starts_with('\t')) continue;  // a stack
-      if (lines_left-- == 0) break;
+      if (lines_left-- == 0 || reports_connection(line)) break;
       if (!rejection.matches_line(line) && !reports_rejected_login(line) &&
           !reports_default_address(line) && !reports_wrong_port(line, record, manifest))
         continue;
@@ -199,7 +208,7 @@ void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest) {
   const std::string why =
       has_backlog
           ? fmt::format(
-                "an eventual invariant has a row left for every update, so {} may never have "
+                "no row was seen to leave an eventual invariant, so {} may never have "
                 "worked, or it marks no work as done in the way that the query expects; check "
                 "its `environment`, and the query",
                 fmt::join(names, " or "))

@@ -34,23 +34,35 @@ const Value& element_in(const Value& entry) {
   return entry.is_list() && entry.as_list().size() == 2 ? entry.as_list().back() : entry;
 }
 
-std::string explain_by_element_type(std::span<const Operation> operations) {
+// Such as "2", "b'2'" or "(2,)".
+bool is_text_of_number(const Value& value) {
+  if (!value.is_string()) return false;
+  constexpr std::string_view wrapping = "b'\"()[], \r\n";
+  return unquoted_integer(std::string(strings::trim(value.as_string(), wrapping))).is_integer();
+}
+
+std::string explain_by_element_type(std::span<const Operation> operations, bool reads_lists) {
   const Value* example = nullptr;
-  const auto has_other_type = [&](const Value& entry) {
-    example = &element_in(entry);
-    return example->is_map() || unquoted_integer(*example) != *example;
+  const auto has_other_type = [&](const Value& value) {
+    example = &value;
+    return value.is_map() || is_text_of_number(value) ||
+           (value.is_list() && !value.as_list().empty());
   };
   for (const Operation& one : operations) {
     if ((one.f == "write" || one.f == "enqueue") && !one.input.is_integer()) return "";
-    if (lists_elements(one) && one.f != "cas") {
-      if (!std::ranges::all_of(one.output.as_list(), has_other_type)) return "";
-    } else if ((one.f == "read" || one.f == "dequeue") && !one.output.is_nil()) {
-      if (!has_other_type(one.output)) return "";
+    if (reads_lists && lists_elements(one)) {
+      for (const Value& entry : one.output.as_list()) {
+        if (!has_other_type(one.f == "poll" ? element_in(entry) : entry)) return "";
+      }
+    } else if ((one.f == "read" || one.f == "dequeue") && !one.output.is_nil() &&
+               one.output != Value::list({}) && !has_other_type(one.output)) {
+      return "";
     }
   }
   if (example == nullptr) return "";
-  return fmt::format("clients sent numbers, but got back only {} such as {}; return numbers",
-                     example->is_map() ? "objects" : "strings", shown(example->to_string()));
+  const char* const type = example->is_map() ? "objects" : example->is_list() ? "lists" : "strings";
+  return fmt::format("clients sent numbers, but got back only {} such as {}; return numbers", type,
+                     shown(example->to_string()));
 }
 
 std::string explain_by_quoted_counts(std::span<const Operation> operations) {
@@ -157,8 +169,9 @@ void doubt_list_mistakes(JudgedRun& run) {
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
   std::string explanation = has_transactions        ? explain_transactions(operations, first_fault)
                             : workload == "counter" ? explain_by_counted_page(operations)
-                            : workload == "word_count" ? explain_by_quoted_counts(operations)
-                                                       : explain_by_element_type(operations);
+                            : workload == "word_count"
+                                ? explain_by_quoted_counts(operations)
+                                : explain_by_element_type(operations, reads_lists);
   if (explanation.empty() && reads_lists)
     explanation = explain_by_old_elements(operations, first_fault);
   if (explanation.empty() && reads_lists) explanation = explain_by_cart_pages(operations);

@@ -27,7 +27,7 @@ void note_watch_for_duplicates(RunRecord& record) {
                                      seconds(record.final_reads->begun - *record.healed)));
 }
 
-void note_unkilled_databases(RunRecord& record, const TargetManifest& manifest) {
+void note_unkilled_services(RunRecord& record, const TargetManifest& manifest) {
   std::vector<NodeName> killed;
   for (const FaultRecord& fault : record.faults) {
     if (fault.took_effect && (fault.family == "kill" || fault.family == "power"))
@@ -36,8 +36,9 @@ void note_unkilled_databases(RunRecord& record, const TargetManifest& manifest) 
   if (killed.empty() || is_scripted(record.plan)) return;
   std::vector<std::string> names;
   for (const Service& service : manifest.services) {
-    if (!service.recipe.empty() && !service.is_spared &&
-        replicas_among(killed, service.name).empty())
+    const bool keeps_running =
+        !service.recipe.empty() || service.gets_clients || is_background_worker(manifest, service);
+    if (keeps_running && !service.is_spared && replicas_among(killed, service.name).empty())
       names.push_back(service.name);
   }
   if (names.empty()) return;
@@ -91,7 +92,7 @@ void note_untested_parts(JudgedRun& run, const TargetManifest& manifest,
   if (run.record.plan.workload == "exactly_once") warn_of_stuck_requests(run);
   if (!is_application(manifest)) return;
   note_watch_for_duplicates(run.record);
-  note_unkilled_databases(run.record, manifest);
+  note_unkilled_services(run.record, manifest);
 }
 
 }  // namespace faultrig

@@ -34,7 +34,7 @@ std::string advice_for(const std::vector<std::string>& lines) {
     if (runs_from_tmp && (says("No module named") || says("Cannot find module") ||
                           says("Cannot find package") || says("cannot load such file"))) {
       return "each node has a private /tmp; if the module is installed there, put it next to the "
-             "manifest, or name its folder in `node.environment`";
+             "manifest, or name its folder in the node's `environment`";
     }
   }
   return "";

@@ -78,7 +78,8 @@ struct BrokenInvariant {
   };
   std::string headline = {};
   std::vector<LoggedEvent> events = {};
-  std::string purpose = {};  // what its rule protects, in a sentence; may be empty
+  std::string purpose = {};         // what its rule protects, in a sentence; may be empty
+  bool has_partly_drained = false;  // some rows of an eventual query have left; not stored
 };
 
 // The result of a liveness check: whether clients are served while only a majority is healthy.

@@ -260,6 +260,13 @@ std::string general_advice(const std::string& error, const std::string& operatio
   return "Check `client.protocol`, the port and the node's log.";
 }
 
+// Whether the client program is given a loopback address, and none of a node.
+bool aims_at_own_host(const Options& client) {
+  const std::string command = fmt::format("{}", fmt::join(client.texts("command", {}), " "));
+  return strings::contains_any(command, {"127.0.0.1", "localhost"}) &&
+         !strings::contains_any(command, {"address}", "{peers", "{others", "{node}", "url}"});
+}
+
 }  // namespace
 
 bool uses_templates(const Options& client) {
@@ -401,7 +408,9 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
     ++errors.count;
     errors.last = event;
   }
-  if (kind.has_worked || failure == FailureKind::unavailable) return;
+  if (!is_timeout(event.error.value_or(""))) has_program_responded_ = true;
+  const bool is_misdirected = !first_success_ && aims_at_own_host(client_);
+  if (kind.has_worked || (failure == FailureKind::unavailable && !is_misdirected)) return;
   if (workload_ == "fencing" && is_unwritten_key(event, client_)) return;
   // A read that has returned an empty list has the right path and credentials.
   if (kind.has_succeeded && failure == FailureKind::refused) return;
@@ -562,7 +571,7 @@ void SetupCheck::conclude(RunRecord& record) {
     }
     if (never_worked || never_starts) reject_worker(worker);
   }
-  if (!error_ && began_ && !first_success_ && client_.has("command")) {
+  if (!error_ && began_ && !first_success_ && !has_program_responded_ && client_.has("command")) {
     record.warnings.emplace_back(
         "no request succeeded; check that the client program flushes each response");
   }
@@ -591,7 +600,10 @@ void SetupCheck::reject_request(const Rejections& rejections) {
     const std::string logged = last_logged_error(folder_->path(), last.node);
     if (!logged.empty()) advice += fmt::format(" The node logged: {}.", logged);
   }
-  if (!is_evident(kinds_.at(last.f))) {
+  if (!first_success_ && aims_at_own_host(client_)) {
+    advice =
+        "`client.command` names the client's own host, where no node runs; use {address} instead.";
+  } else if (!is_evident(kinds_.at(last.f))) {
     advice += " If the system was still starting, raise --ready.";
   }
   // The client has escaped the response's line breaks.

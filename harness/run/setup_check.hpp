@@ -150,6 +150,7 @@ class SetupCheck {
   std::set<NodeName> asked_nodes_;
   std::set<Value> written_;  // until one of them has been read back
   std::optional<Time> began_, first_success_;
+  bool has_program_responded_ = false;  // with an error
   Time next_poll_{};
   std::string last_failed_kind_;
   std::string unreadable_kind_;  // of the last response, if that could not be read

@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -21,6 +23,45 @@ constexpr std::string_view between_names = " \t\r\n(),;.<>=!+-*/:\"`";
 std::string bare_name(const std::string& table) {
   const std::vector<std::string_view> parts = strings::words(table, between_names);
   return parts.empty() ? "" : strings::lower_case(parts.back());
+}
+
+using SqlTokens = std::span<const std::string_view>;
+
+struct SelectSource {
+  std::string text;  // the FROM and WHERE clauses; empty unless they alone decide on the rows
+  bool merges_rows = false;
+  std::vector<SqlTokens> required_subqueries;  // after EXISTS or IN, but not NOT
+};
+
+// Reads a SELECT up to the end of the tokens, or to the parenthesis that closes it.
+SelectSource source_of_select(SqlTokens tokens) {
+  constexpr std::string_view others[] = {"having", "union", "except", "intersect", "with"};
+  constexpr std::string_view last_clauses[] = {"group", "order", "limit", "fetch", ";"};
+  SelectSource select;
+  std::vector<std::string> words(3);  // the latest tokens, without blanks
+  std::optional<int> subquery_depth;
+  bool has_ended = false;
+  int depth = 0;
+  for (std::size_t i = 0; i < tokens.size(); ++i) {
+    const std::string word = strings::lower_case(tokens[i]);
+    depth += static_cast<int>(word == "(") - static_cast<int>(word == ")");
+    if (depth < 0) break;
+    if (depth < subquery_depth) subquery_depth.reset();
+    if (depth == 0) {
+      if (strings::is_among(word, others)) return {};
+      select.merges_rows =
+          select.merges_rows || word == "group" || (word == "distinct" && words[2] == "select");
+      has_ended = has_ended || strings::is_among(word, last_clauses);
+    } else if (word == "select" && !subquery_depth) {
+      subquery_depth = depth;
+      if (!select.text.empty() && words[0] != "not" && (words[1] == "exists" || words[1] == "in"))
+        select.required_subqueries.push_back(tokens.subspan(i));
+    }
+    if (!has_ended && (!select.text.empty() || (depth == 0 && word == "from")))
+      select.text += tokens[i];
+    if (!strings::trim(word).empty()) words = {words[1], words[2], word};
+  }
+  return select;
 }
 
 }  // namespace
@@ -43,6 +84,18 @@ bool DrainProgress::has_advanced(const Value::List& rows) {
     numbers_ = std::move(numbers);
   }
   return has_changed;
+}
+
+void DepartedRows::take(const Value::List& rows) {
+  previous_ = std::exchange(last_, {});
+  for (const Value& row : rows) {
+    if (!row.as_list().empty()) last_.insert(row.as_list().front());
+  }
+  if (first_.empty()) first_ = last_;
+}
+
+bool DepartedRows::has_any() const {
+  return last_.size() > 1 && last_ == previous_ && !std::ranges::includes(last_, first_);
 }
 
 std::string without_limit(const std::string& sql, SqlDialect dialect) {
@@ -77,22 +130,17 @@ bool hides_backlog(const std::string& sql, const Value::List& rows) {
 }
 
 std::string unmerged_count_query(const std::string& sql, SqlDialect dialect) {
-  constexpr std::string_view others[] = {"having", "union", "except", "intersect", "with"};
-  constexpr std::string_view last_clauses[] = {"group", "order", "limit", "fetch", ";"};
-  std::string source,
-      previous;  // the FROM and WHERE clauses, and the last word outside parentheses
-  bool merges = false, has_ended = false;
-  int depth = 0;
-  for (const std::string_view token : sql_tokens(sql, dialect)) {
-    depth += static_cast<int>(token == "(") - static_cast<int>(token == ")");
-    const std::string word = depth == 0 ? strings::lower_case(token) : "";
-    if (strings::is_among(word, others)) return "";
-    merges = merges || word == "group" || (word == "distinct" && previous == "select");
-    has_ended = has_ended || strings::is_among(word, last_clauses);
-    if (!has_ended && (!source.empty() || word == "from")) source += token;
-    if (word != " ") previous = word;
+  const std::vector<std::string_view> tokens = sql_tokens(sql, dialect);
+  const SelectSource select = source_of_select(tokens);
+  if (select.text.empty()) return "";
+  std::vector<std::string> counts;
+  for (const SqlTokens subquery : select.required_subqueries) {
+    const std::string source = source_of_select(subquery).text;
+    if (!source.empty()) counts.push_back(fmt::format("(SELECT count(*) {})", source));
   }
-  return merges && !source.empty() ? "SELECT count(*) " + source : "";
+  if (counts.empty()) return select.merges_rows ? "SELECT count(*) " + select.text : "";
+  return fmt::format("SELECT CAST(sum({}) AS {}) {}", fmt::join(counts, " + "),
+                     dialect == SqlDialect::mysql ? "SIGNED" : "bigint", select.text);
 }
 
 std::string numeric_columns_query(const std::string& sql) {

@@ -29,6 +29,17 @@ class DrainProgress {
   std::set<Value> awaited_;
 };
 
+// Finds out whether any work was done, by whether a query's first rows are still there.
+class DepartedRows {
+ public:
+  void take(const Value::List& rows);
+  // A first field that keeps changing or that stands alone may be an age or a count, and not an ID.
+  bool has_any() const;
+
+ private:
+  std::set<Value> first_, previous_, last_;  // the first fields of those results
+};
+
 // Removes a final `LIMIT n` or `FETCH FIRST n ROWS ONLY`, behind which a backlog would keep its
 // size. The query returns rows in the same cases as before.
 std::string without_limit(const std::string& sql, SqlDialect dialect = SqlDialect::postgres);
@@ -37,9 +48,9 @@ std::string without_limit(const std::string& sql, SqlDialect dialect = SqlDialec
 // and SELECT 1 WHERE EXISTS (...) do.
 bool hides_backlog(const std::string& sql, const Value::List& rows);
 
-// SELECT DISTINCT tenant and GROUP BY tenant return the same rows while each tenant's backlog
-// drains. Returns a query that counts the rows before they are merged, or an empty string if `sql`
-// does not merge them, or filters the groups.
+// SELECT DISTINCT tenant, GROUP BY tenant and a tenant for which a job EXISTS are the same rows
+// while each tenant's backlog drains. Returns a query that counts the rows behind them, or an empty
+// string if `sql` does not merge rows, or filters the groups.
 std::string unmerged_count_query(const std::string& sql, SqlDialect dialect);
 
 // A query that compares a total with count() or sum(), or a position with another, may return the

@@ -9,6 +9,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -194,6 +195,7 @@ class SqlInvariantWatch final : public RunObserver {
           query.violation && query.is_eventual && (!is_overdue(query) || query.hides_progress);
       if (query.violation && !is_draining) {
         record.broken_invariants.push_back(*query.violation);
+        record.broken_invariants.back().has_partly_drained = query.departed.has_any();
       } else if (!query.has_held_at_end) {
         const SourcePlace& place = query.invariant.place;
         std::string why = is_draining ? "its rows may still have been draining" : query.error;
@@ -249,6 +251,7 @@ class SqlInvariantWatch final : public RunObserver {
     Time due{};
     bool is_in_flight = false, has_worked = false, has_held_at_end = false;
     bool has_returned_rows = false;
+    DepartedRows departed = {};
     bool has_kept_one_row = false;  // every result has had one row, even that before the load
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
@@ -462,6 +465,7 @@ class SqlInvariantWatch final : public RunObserver {
     query.has_kept_one_row = is_one_row && (is_initial || query.has_kept_one_row);
     query.has_returned_rows = query.has_returned_rows || !rows->as_list().empty();
     query.error.clear();
+    if (query.is_eventual) query.departed.take(rows->as_list());
     if (query.is_eventual && is_lease_control_) note_spans(query, rows->as_list());
     const std::multiset<Value> found(rows->as_list().begin(), rows->as_list().end());
     // Constant rows are alike, so only as many are old as have been there all along.
@@ -571,7 +575,10 @@ class SqlInvariantWatch final : public RunObserver {
   bool is_overdue(const Query& query) const {
     if (!query.is_eventual) return drained_since_ && last_check_ >= *drained_since_ + settle_;
     if (has_deadline_ || !query.last_progress) return last_check_ >= *final_since_ + settle_;
-    return last_check_ >= *query.last_progress + max_idle_time_;
+    // Its rows may be queued behind those of another invariant.
+    return last_check_ >=
+           *std::ranges::max(queries_ | std::views::transform(&Query::last_progress)) +
+               max_idle_time_;
   }
 
   void await_results() {

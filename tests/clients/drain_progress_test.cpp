@@ -61,11 +61,37 @@ TEST(DrainProgress, merged_rows_are_counted_before_they_are_merged) {
             "SELECT count(*) FROM jobs WHERE state = 'order'");
   EXPECT_EQ(count("SELECT tenant FROM (SELECT * FROM jobs ORDER BY n) j GROUP BY 1 LIMIT 3"),
             "SELECT count(*) FROM (SELECT * FROM jobs ORDER BY n) j ");
-  for (const char* sql : {"SELECT n FROM jobs WHERE a IS DISTINCT FROM b",
-                          "SELECT n FROM jobs GROUP BY n HAVING count(*) > 1",
-                          "SELECT DISTINCT n FROM a EXCEPT SELECT n FROM b"}) {
+  EXPECT_EQ(
+      count("SELECT id FROM c WHERE (a OR EXISTS (SELECT 1 FROM j WHERE j.c = c.id LIMIT 1))"),
+      "SELECT CAST(sum((SELECT count(*) FROM j WHERE j.c = c.id )) AS bigint) FROM c WHERE (a "
+      "OR EXISTS (SELECT 1 FROM j WHERE j.c = c.id LIMIT 1))");
+  EXPECT_EQ(
+      count("SELECT id FROM c WHERE id IN (SELECT c FROM j)"),
+      "SELECT CAST(sum((SELECT count(*) FROM j)) AS bigint) FROM c WHERE id IN (SELECT c FROM j)");
+  for (const char* sql :
+       {"SELECT n FROM jobs WHERE a IS DISTINCT FROM b",
+        "SELECT n FROM a WHERE NOT EXISTS (SELECT 1 FROM b WHERE n IN (SELECT n FROM c))",
+        "SELECT n FROM a WHERE n NOT IN (SELECT n FROM b) AND m IN (1, 2)",
+        "SELECT n FROM jobs GROUP BY n HAVING count(*) > 1",
+        "SELECT DISTINCT n FROM a EXCEPT SELECT n FROM b"}) {
     EXPECT_EQ(count(sql), "") << sql;
   }
+}
+
+TEST(DrainProgress, work_was_done_if_one_of_the_first_ids_has_left) {
+  const auto has_departed = [](const std::vector<std::vector<int>>& results) {
+    DepartedRows departed;
+    for (const std::vector<int>& ids : results) {
+      Value::List rows;
+      for (const int id : ids) rows.push_back(Value::list({id}));
+      departed.take(rows);
+    }
+    return departed.has_any();
+  };
+  EXPECT_TRUE(has_departed({{}, {1, 2}, {2, 3}, {2, 3}}));
+  EXPECT_FALSE(has_departed({{1}, {1, 2, 3}, {1, 2, 3}}));
+  EXPECT_FALSE(has_departed({{1}, {9}, {9}})) << "a count";
+  EXPECT_FALSE(has_departed({{1, 2}, {8, 9}, {9, 10}})) << "ages";
 }
 
 TEST(DrainProgress, only_a_final_limit_is_left_out) {

@@ -2,9 +2,11 @@
 import json
 import sys
 
-FORMS = {"strings": str, "objects": lambda n: {"value": n}, "wrong": lambda n: -n}
+FORMS = {"strings": str, "objects": lambda n: {"value": n}, "wrong": lambda n: -n,
+         "lists": lambda n: [n], "bytes": lambda n: f"b'{n}'"}
 form = sys.argv[1]
-OLD = {"old-values": 1, "old-values-lossy": 1, "old-dates": "2026-01-05", "old-objects": {"a": "b"}}
+OLD = {"old-values": 1, "old-values-lossy": 1, "old-dates": "2026-01-05", "old-objects": {"a": "b"},
+       "old-times": "12:30"}
 values = {key: OLD[form] for key in range(2, 1000)} if form in OLD else {}
 for line in sys.stdin:
     request = json.loads(line)

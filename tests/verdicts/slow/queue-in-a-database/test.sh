@@ -39,14 +39,14 @@ run 2 --settle 1s --set 'client.read=db: SELECT n FROM jobs WHERE false'
 expect_output 'no work was seen either'
 # A worker that has done none of the jobs may have a wrong address. One that leaves some is to blame.
 run 2 --settle 1s
-expect_output 'row left for every update, so worker may never have worked'
+expect_output 'row was seen to leave an eventual invariant, so worker may never have worked'
 sed -i.plain '/^drains/s/SELECT n FROM jobs/SELECT n > 0, count(*) FROM jobs GROUP BY 1/' target.toml
 run 2 --settle 1s
-expect_output 'row left for every update'
+expect_output 'row was seen to leave an eventual invariant'
 for query in 'count(*) FROM jobs HAVING count(*) > 0' 'n FROM jobs LIMIT 3 -- a sample'; do
   sed "/^drains/s/n FROM jobs/$query/" target.toml.plain >target.toml
   run 2 --settle 1s
-  expect_output 'row left for every update'
+  expect_output 'row was seen to leave an eventual invariant'
 done
 mv target.toml.plain target.toml
 sed -i '/^drains/s/FROM jobs/& WHERE n % 2 = 0/' target.toml

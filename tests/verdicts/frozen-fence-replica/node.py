@@ -1,0 +1,1 @@
+../fenced-values/node.py
