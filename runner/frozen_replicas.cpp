@@ -50,7 +50,8 @@ std::optional<std::string> find_frozen_replica(std::span<const Operation> operat
     }
     const auto newer = last_accepted.find(*one.key);
     if (newer == last_accepted.end() || newer->second->completed_at > one.invoked_at) continue;
-    if (source != writes.end() && source->second->completed_at > newer->second->invoked_at) continue;
+    if (source != writes.end() && source->second->completed_at > newer->second->invoked_at)
+      continue;
     if (replica.stale_reads++ == 0) replica.first_stale = one.invoke_time;
     replica.last_stale = one.invoke_time;
   }

@@ -10,8 +10,8 @@
 
 namespace faultrig {
 
-// Returns a node whose last reads kept missing accepted writes and showed no new one, while no fault
-// was active. Every write must have a value of its own.
+// Returns a node whose last reads kept missing accepted writes and showed no new one, while no
+// fault was active. Every write must have a value of its own.
 std::optional<std::string> find_frozen_replica(std::span<const Operation> operations,
                                                std::span<const FaultRecord> faults);
 

@@ -375,7 +375,7 @@ bool repeats_every_copy(std::span<const Operation> operations) {
 
 bool shows_separate_nodes(std::span<const Operation> operations, std::string_view workload) {
   if (workload == "bank") return are_banks_separate(operations);
-  if (workload == "lock") return do_nodes_repeat_tokens(operations);
+  if (workload == "lock" || workload == "fencing") return do_nodes_repeat_tokens(operations);
   if (workload == "unique_ids") return are_id_sequences_separate(operations);
   return workload == "counter" ? are_counters_separate(operations) : are_nodes_separate(operations);
 }
@@ -507,7 +507,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
     return "Every acquire got the same token. Either the tokens do not increase, or "
            "`client.acquire_answer` names another field.";
   }
-  if (report.record->plan.workload == "lock" && do_nodes_repeat_tokens(report.operations)) {
+  if ((report.record->plan.workload == "lock" || verdict.checker == "fencing") &&
+      do_nodes_repeat_tokens(report.operations)) {
     return "Different nodes keep granting the same tokens. " +
            advice_on_separate("lock servers", *report.record);
   }

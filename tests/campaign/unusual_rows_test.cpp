@@ -24,8 +24,8 @@ std::string list_with(const std::string& ordinary, const std::vector<std::string
 
 std::string difference(const std::string& ordinary, const std::string& extra) {
   const std::string row = R"({"id":#,"n":@,)" + ordinary + "}";
-  const auto found = find_unusual_rows({list_with(row, {R"({"id":#,"n":@,)" + extra + "}", row})},
-                                       "*.n");
+  const auto found =
+      find_unusual_rows({list_with(row, {R"({"id":#,"n":@,)" + extra + "}", row})}, "*.n");
   return found.empty() ? "" : found.at(0);
 }
 

@@ -18,3 +18,10 @@ expect_output 'that write may be lost'
 sed -i '1i consistency = ["linearizable"]' target.toml
 run 0 correct
 run 1 drops-half
+
+# Copies of a single server repeat each other's tokens.
+sed -i '/^nodes = /d' target.toml
+run 2 correct
+expect_output 'nodes seem to be separate servers'
+run 1 correct --nodes 3
+expect_output 'Different nodes keep granting the same tokens'
