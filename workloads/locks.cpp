@@ -84,7 +84,8 @@ class IdempotentReleases final : public ForwardingCodec {
     const int status = http_status_in(error);
     const bool is_done = status / 100 == 2 && status != 202;
     const bool has_trouble =
-        strings::contains(strings::lower_case(error), "error") &&
+        strings::contains_any(strings::lower_case(error),
+                              {"error", "busy", "again", "retry", "unavailable", "timeout"}) &&
         !strings::contains_any(strings::lower_case(error),
                                {"held", "hold", "own", "not locked", "not found"});
     const bool has_changed_nothing = invocation.f == "release" && is_done && !has_trouble &&
@@ -178,14 +179,15 @@ GeneratorPtr fresh_locks(std::int64_t first, Duration timeout) {
   return final_operations(std::move(phase));
 }
 
-GeneratorPtr fencing_load(const std::vector<KindWeight>& kinds, std::int64_t locks) {
+GeneratorPtr fencing_load(const std::vector<KindWeight>& kinds, std::int64_t locks,
+                          std::int64_t first_value) {
   const auto step = [kinds, locks](std::int64_t& next, const GeneratorContext& context) {
     const std::string& kind = draw_kind(kinds, *context.random);
     const Value key(context.random->between(1, locks));
     const Value number(next++);
     return std::optional(OperationSpec{kind, kind == "write" ? number : Value(), key});
   };
-  return from_state(std::int64_t{1}, step);
+  return from_state(first_value, step);
 }
 
 StaleReads meaning_of_stale_reads(const RunPlan& plan) {
@@ -273,7 +275,10 @@ Completion FencingCodec::reply(const Invocation& invocation, const Value& body) 
 
 WorkloadMaker read_fencing_workload(const RunPlan& plan) {
   const DeclaredOptions options = options_of_workload("fencing", plan.workload_options);
-  return [kinds = read_weights(options, {"acquire", "write", "release", "read"}),
+  // A small number may also be a key's default, which would pass for a refused write.
+  const bool may_have_data = plan.has_own_system() && !traits_of(plan.backend).is_deterministic;
+  return [first_value = may_have_data ? 10'101 : 1,
+          kinds = read_weights(options, {"acquire", "write", "release", "read"}),
           locks = options.integer("locks"), has_final_reads = read_final_reads(options),
           stale_reads = meaning_of_stale_reads(plan),
           is_simulated = traits_of(plan.backend).is_simulated,
@@ -283,7 +288,7 @@ WorkloadMaker read_fencing_workload(const RunPlan& plan) {
     workload.codec = std::make_unique<FencingCodec>();
     if (!is_simulated)  // a stored simulation must replay exactly
       workload.codec = std::make_unique<GuardedValuesAsSent>(std::move(workload.codec));
-    workload.main = main_phase(settings, fencing_load(kinds, locks));
+    workload.main = main_phase(settings, fencing_load(kinds, locks, first_value));
     workload.probe = probe_with({"read", Value(), Value(1)});
     FinalPhase last;
     last.steps = [locks](std::size_t, std::size_t) {

@@ -460,7 +460,8 @@ class OneItem {
       grade_.reason =
           is_declined
               ? fmt::format(
-                    "all {} `{}` requests that were answered in {} were answered with an error",
+                    "all {} `{}` requests that were answered in {} were answered with an error "
+                    "or a malformed response",
                     answers.answered + answers.rejected, kind, seeds)
               : fmt::format("{} of {} `{}` requests were answered in {}; at least {} % must be",
                             answers.answered, answers.asked, kind, seeds, item_.answered);

@@ -25,6 +25,18 @@ std::string bare_name(const std::string& table) {
   return parts.empty() ? "" : strings::lower_case(parts.back());
 }
 
+// Whether few rows may stand for a backlog, in a way that unmerged_count_query cannot undo.
+bool summarizes_rows(const std::string& sql) {
+  static const LogExpression summary(
+      R"(\b(having|limit|fetch)\b|\(\s*select\b.*\b(group\s+by|bool_and|bool_or)\b|)"
+      R"(\(\s*select\s+distinct\b)");
+  return summary.matches_line(strings::replace_all(strings::lower_case(sql), "\n", " "));
+}
+
+std::vector<std::string> watched_tables(const std::string& sql) {
+  return summarizes_rows(sql) ? named_tables(sql) : filtered_tables(sql);
+}
+
 using SqlTokens = std::span<const std::string_view>;
 
 struct SelectSource {
@@ -100,7 +112,7 @@ bool DepartedRows::has_any() const {
 
 std::string without_limit(const std::string& sql, SqlDialect dialect) {
   static const LogExpression final_limit(
-      R"(\s(?<clause>limit\s+[1-9]\d*|fetch\s+(first|next)\s+([1-9]\d*\s+)?rows?\s+only)[\s;]*$)");
+      R"(\s(?<clause>limit\s+(0\s*,\s*)?[1-9]\d*|fetch\s+(first|next)\s+([1-9]\d*\s+)?rows?\s+only)[\s;]*$)");
   std::string text;  // with blanks in place of comments
   for (const std::string_view token : sql_tokens(sql, dialect)) text += token;
   const std::string lower = strings::lower_case(text);
@@ -143,7 +155,7 @@ std::string unmerged_count_query(const std::string& sql, SqlDialect dialect) {
                      dialect == SqlDialect::mysql ? "SIGNED" : "bigint", select.text);
 }
 
-std::string numeric_columns_query(const std::string& sql) {
+std::string watched_columns_query(const std::string& sql) {
   static const LogExpression total(R"(\b(count|sum)\s*\()");
   static const LogExpression position(
       R"(([<>]=?|!=|distinct\s+from)\s*(coalesce\s*\(\s*)?\(\s*select\b|)"
@@ -156,9 +168,15 @@ std::string numeric_columns_query(const std::string& sql) {
   const bool may_mislead = not_progress.matches_line(text);
   const bool has_position =
       position.matches_line(text) || (!may_mislead && two_columns.matches_line(text));
-  if (!total.matches_line(text) && !has_position) return "";
   std::vector<std::string> tables;
-  for (const std::string& table : filtered_tables(sql)) tables.push_back(bare_name(table));
+  for (const std::string& table : watched_tables(sql)) tables.push_back(bare_name(table));
+  if (summarizes_rows(sql) && !may_mislead) {
+    return fmt::format(
+        "SELECT table_name, column_name, 'any' FROM information_schema.columns WHERE "
+        "lower(table_name) IN ('{}')",
+        fmt::join(tables, "', '"));
+  }
+  if (!total.matches_line(text) && !has_position) return "";
   return fmt::format(
       "SELECT table_name, column_name, data_type FROM information_schema.columns WHERE "
       "lower(table_name) IN "
@@ -170,26 +188,32 @@ std::string numeric_columns_query(const std::string& sql) {
           : "");
 }
 
-std::string column_sums_query(const std::string& sql, const Value::List& columns) {
+std::string column_sums_query(const std::string& sql, const Value::List& columns,
+                              SqlDialect dialect) {
   const std::string text = strings::lower_case(sql);
   const std::vector<std::string_view> names = strings::words(text, between_names);
   std::vector<std::string> sums;
-  for (const std::string& table : filtered_tables(sql)) {
+  for (const std::string& table : watched_tables(sql)) {
+    bool is_counted = false;
     for (const Value& row : columns) {
       const Value::List& fields = row.as_list();
       if (fields.size() < 2 || !std::ranges::all_of(fields, &Value::is_string)) continue;
       const std::string& column = fields[1].as_string();
-      if (strings::lower_case(fields[0].as_string()) != bare_name(table) ||
-          std::ranges::count(names, strings::lower_case(column)) == 0) {
-        continue;
-      }
+      if (strings::lower_case(fields[0].as_string()) != bare_name(table)) continue;
+      const std::string type = fields.size() > 2 ? fields[2].as_string() : "";
+      if (type == "any" && !std::exchange(is_counted, true))
+        sums.push_back(fmt::format("(SELECT count(*) FROM {})", table));
+      if (std::ranges::count(names, strings::lower_case(column)) == 0) continue;
       const std::string quoted = '"' + column + '"';
-      const bool is_time = fields.size() > 2 && strings::contains(fields[2].as_string(), "time");
-      sums.push_back(fmt::format(
-          fmt::runtime(is_time
-                           ? "(SELECT min(t.{0}) FROM {1} AS t), (SELECT max(t.{0}) FROM {1} AS t)"
-                           : "(SELECT sum(t.{0}) FROM {1} AS t)"),
-          strings::contains(sql, quoted) ? quoted : column, table));
+      const char* form = "(SELECT sum(t.{0}) FROM {1} AS t)";
+      if (strings::contains(type, "time")) {
+        form = "(SELECT min(t.{0}) FROM {1} AS t), (SELECT max(t.{0}) FROM {1} AS t)";
+      } else if (type == "any") {
+        form = dialect == SqlDialect::mysql ? "(SELECT sum(crc32(t.{0})) FROM {1} AS t)"
+                                            : "(SELECT sum(hashtext(t.{0}::text)) FROM {1} AS t)";
+      }
+      sums.push_back(
+          fmt::format(fmt::runtime(form), strings::contains(sql, quoted) ? quoted : column, table));
     }
   }
   return sums.empty() ? "" : fmt::format("SELECT {}", fmt::join(sums, ", "));

@@ -54,13 +54,15 @@ bool hides_backlog(const std::string& sql, const Value::List& rows);
 std::string unmerged_count_query(const std::string& sql, SqlDialect dialect);
 
 // A query that compares a total with count() or sum(), or a position with another, may return the
-// same ID while that catches up. Its progress then shows only in the columns that it names.
+// same ID while that catches up. So may one with HAVING or a grouped subquery. Its progress then
+// shows only in the columns that it names.
 //
-// Returns a query for the table, name and type of each numeric column that it could name, or an
-// empty string if it has no such comparison. A position may also be a timestamp.
-std::string numeric_columns_query(const std::string& sql);
-// Takes the result of that query. Returns one for the sums, or the ranges of times, of the columns
-// that `sql` does name, or an empty string if there is none.
-std::string column_sums_query(const std::string& sql, const Value::List& columns);
+// Returns a query for the table, name and type of each column that could show it, or an empty
+// string for any other query. The type is "any" if every change of a column counts.
+std::string watched_columns_query(const std::string& sql);
+// Takes the result of that query. Returns one for the sums, ranges of times or checksums of the
+// columns that `sql` does name, or an empty string if there is none.
+std::string column_sums_query(const std::string& sql, const Value::List& columns,
+                              SqlDialect dialect = SqlDialect::postgres);
 
 }  // namespace faultrig::live

@@ -129,7 +129,7 @@ class SqlInvariantWatch final : public RunObserver {
       queries_.push_back({invariant, replica_names(service).front(),
                           make({loop_, network, 0, invariant_timeout}),
                           AgingRows(invariant.sql, dialect), without_limit(invariant.sql, dialect),
-                          code, unmerged_count_query(invariant.sql, dialect)});
+                          code, unmerged_count_query(invariant.sql, dialect), dialect});
       for (const NodeName& node : replica_names(service)) {
         if (node == queries_.back().node) continue;
         replica_queries_.push_back(
@@ -242,6 +242,7 @@ class SqlInvariantWatch final : public RunObserver {
     std::string unlimited_sql;  // shows the whole backlog
     std::string code;           // see code_of
     std::string count_query;    // see unmerged_count_query
+    SqlDialect dialect;
     std::optional<Value> min_count = {};
     Time count_due{};
     // One that depends on the time becomes eventual if it returns rows after a clock fault.
@@ -263,7 +264,7 @@ class SqlInvariantWatch final : public RunObserver {
     bool hides_progress = false;  // no deadline is stated, and no result has shown a backlog's size
     std::multiset<Value> initial_rows = {};
     std::optional<std::string> sums_query = {};  // see column_sums_query
-    std::optional<Value> sums = {};
+    std::set<Value> sums = {};                   // all its results
     Time sums_due{};
     std::map<Value, std::size_t> spans = {};  // of its current rows, as indexes into `row_spans_`
     std::string error = {};
@@ -405,7 +406,7 @@ class SqlInvariantWatch final : public RunObserver {
 
   void watch_column_sums(Query& query) {
     query.sums_due = driver_->now() + column_sums_interval;
-    const std::string sql = query.sums_query.value_or(numeric_columns_query(query.invariant.sql));
+    const std::string sql = query.sums_query.value_or(watched_columns_query(query.unlimited_sql));
     if (sql.empty()) {
       query.sums_query = "";
       return;
@@ -414,11 +415,12 @@ class SqlInvariantWatch final : public RunObserver {
       const Value* const rows = rows_of(result);
       if (rows == nullptr) return;
       if (!query.sums_query) {
-        query.sums_query = column_sums_query(query.invariant.sql, rows->as_list());
+        query.sums_query = column_sums_query(query.unlimited_sql, rows->as_list(), query.dialect);
         return;
       }
-      if (query.sums && *query.sums != *rows) query.last_progress = driver_->now();
-      query.sums = *rows;
+      // A stuck job may go back and forth between two states.
+      if (query.sums.insert(*rows).second && query.sums.size() > 1)
+        query.last_progress = driver_->now();
     });
   }
 

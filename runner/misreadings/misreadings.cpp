@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/guarded_check.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/findings.hpp"
 #include "runner/misreadings/responses.hpp"
@@ -23,6 +24,22 @@ void note_joined_read(JudgedRun& run, const Options& client) {
   }
 }
 
+// The run stays invalid if it has an anomaly without these rows, and its report then cites that.
+void set_aside_rows(const UnusualRows& unusual, const std::vector<const Checker*>& violated,
+                    JudgedRun& run) {
+  const History history = history_of(unusual.operations);
+  bool is_invalid = false;
+  for (const Checker* checker : violated) {
+    Verdict verdict = guarded_check(*checker, history, budget_of(run.record.plan));
+    if (verdict.validity != Validity::invalid) continue;
+    is_invalid = true;
+    *std::ranges::find(run.judgement.verdicts, checker->name(), &Verdict::checker) =
+        std::move(verdict);
+  }
+  if (is_invalid) return run.record.warnings.push_back(unusual.advice);
+  downgrade_anomalies(unusual.advice, run.judgement, UnknownCause::undecided);
+}
+
 }  // namespace
 
 void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const Workload& workload,
@@ -35,7 +52,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
     if (checker == workload.checkers.end()) return;  // it does not depend on the responses
     violated.push_back(checker->get());
   }
-  const InvalidRun invalid(run, transcript, client, last_list, std::move(violated));
+  const InvalidRun invalid(run, transcript, client, last_list, violated);
   for (const auto explain : {explain_by_formatted_values,
                              explain_by_base64,
                              explain_by_other_field,
@@ -88,12 +105,13 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_open_transaction,
                              explain_by_unseen_updates,
                              explain_by_shared_idempotency_key,
-                             explain_by_missing_id,
-                             explain_by_unusual_rows}) {
+                             explain_by_missing_id}) {
     const std::string explanation = explain(invalid);
     if (explanation.empty()) continue;
     return downgrade_anomalies(explanation, run.judgement, UnknownCause::undecided);
   }
+  if (const std::optional<UnusualRows> unusual = without_unusual_rows(invalid))
+    set_aside_rows(*unusual, violated, run);
   note_joined_read(run, client);
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -170,9 +171,12 @@ std::string explain_by_soft_deletes(const InvalidRun& run);
 // how its rows differ. See unusual_rows.cpp.
 std::map<Value, std::string> find_unusual_rows(const std::vector<std::string>& pages,
                                                std::string_view answer);
-// Returns advice if the anomaly disappears without the extra rows of those elements, and otherwise
-// "".
-std::string explain_by_unusual_rows(const InvalidRun& run);
+struct UnusualRows {
+  std::vector<Operation> operations;  // whose reads list those elements only once
+  std::string advice;
+};
+// Returns nothing if no read has such an element.
+std::optional<UnusualRows> without_unusual_rows(const InvalidRun& run);
 
 // Returns advice if {key} is sent under a name and all keys share one value, and otherwise "". See
 // wrong_keys.cpp.

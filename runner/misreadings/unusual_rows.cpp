@@ -3,6 +3,7 @@
 // APIs mark such rows in too many ways to list. So the rows of the requests that are listed once
 // serve as a control: a duplicate is certain only if two rows of one request look like them.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -29,7 +30,7 @@ std::string field_path(const std::string& parent, std::string_view name) {
   return parent.empty() ? std::string(name) : fmt::format("{}.{}", parent, name);
 }
 
-// Of a list inside a row, only the last item counts, as in a history of statuses.
+// A list inside a row counts only by its last item, as a history of statuses does.
 void add_row_fields(const Value& value, const std::string& path, RowFields& fields) {
   if (value.is_map()) {
     for (const auto& [name, field] : value.as_map())
@@ -93,14 +94,48 @@ bool describes_notification(const std::string& path) {
   return strings::contains_any(strings::lower_case(path), {"mail", "receipt", "notif", "sms"});
 }
 
+bool names_code(const std::string& path) {
+  return strings::contains_any(strings::lower_case(path),
+                               {"stat", "code", "result", "outcome", "type", "kind"});
+}
+
+// Times and IDs have digits.
+std::string words_without_digits(std::string_view text) {
+  std::vector<std::string_view> words = strings::words(text);
+  std::erase_if(
+      words, [](std::string_view word) { return word.find_first_of("0123456789") != word.npos; });
+  return fmt::format("{}", fmt::join(words, " "));
+}
+
+bool states_success(const RowFields& row) {
+  constexpr std::string_view words[] = {"succeeded", "paid", "charged", "captured"};
+  return std::ranges::any_of(row, [&](const auto& field) {
+    return strings::lower_case(field.first) == "status" && field.second.is_string() &&
+           strings::is_among(strings::lower_case(field.second.as_string()), words);
+  });
+}
+
+// A row that has succeeded is an effect, unless it is of another kind or has been undone. Its
+// references, figures and earlier errors say neither.
+bool may_qualify_success(const std::string& path, const Value& value) {
+  const std::string name = strings::lower_case(path);
+  if (strings::contains(name, "error")) return false;
+  return names_code(path) ||
+         strings::contains_any(name, {"amount", "cents", "total", "refund", "delet", "void",
+                                      "cancel", "revers", "dup"}) ||
+         (value.is_string() ? !words_without_digits(value.as_string()).empty()
+                            : !value.is_number());
+}
+
 void drop_irrelevant_fields(RowFields& row) {
   const bool has_amount = std::ranges::any_of(row, [](const auto& field) {
     return strings::contains_any(strings::lower_case(field.first),
                                  {"amount", "price", "cents", "paid", "charge"});
   });
-  std::erase_if(row, [&](const auto& field) {
+  std::erase_if(row, [&, has_succeeded = states_success(row)](const auto& field) {
     return describes_origin(field.first, field.second) ||
-           (has_amount && describes_notification(field.first));
+           (has_amount && describes_notification(field.first)) ||
+           (has_succeeded && !may_qualify_success(field.first, field.second));
   });
 }
 
@@ -116,16 +151,13 @@ struct RowTrait {
     if (found == row.end() || found->second == Value("")) return "";
     const Value& value = found->second;
     if (value.is_number()) {
-      const bool is_code = strings::contains_any(
-          strings::lower_case(path), {"stat", "code", "result", "outcome", "type", "kind"});
-      if (is_exact && is_code) return value.to_string();
-      return value.as_real() > 0 ? "positive" : value.as_real() < 0 ? "negative" : "zero";
+      if (is_exact && names_code(path)) return value.to_string();
+      return value > Value(0) ? "positive" : value < Value(0) ? "negative" : "zero";
     }
     if (!value.is_string()) return value.to_string();
-    // Times and IDs have digits. Go's zero time stands for none.
     const std::string& text = value.as_string();
-    if (text.starts_with("0001-01-01")) return "";
-    return is_exact && text.find_first_of("0123456789") == text.npos ? value.to_string() : "text";
+    if (text.starts_with("0001-01-01")) return "";  // Go's zero time
+    return is_exact ? "text: " + words_without_digits(text) : "text";
   }
 };
 
@@ -148,7 +180,19 @@ class RowProfile {
     }
   }
 
-  // Returns a field in which the row is unlike nearly all of the profile's rows, if there is one.
+  // If one request has rows of two groups, they may be attempts or steps, however common both are.
+  // Only the largest group then counts as usual.
+  void note_request(const std::vector<RowFields>& rows) {
+    for (auto& [trait, counts] : traits_) {
+      const auto differs = [&, &trait = trait](const RowFields& row) {
+        return trait.of(row) != trait.of(rows.front());
+      };
+      if (std::ranges::any_of(rows, differs))
+        counts = {*std::ranges::max_element(counts, {}, &TraitCounts::value_type::second)};
+    }
+  }
+
+  // Returns a field in which the row is unlike most of the profile's rows, if there is one.
   std::optional<std::string> unusual_field(const RowFields& row) const {
     for (const auto& [trait, counts] : traits_) {
       const auto group = counts.find(trait.of(row));
@@ -164,10 +208,16 @@ class RowProfile {
     return std::nullopt;
   }
 
-  std::vector<std::string> groups_of(const RowFields& row) const {
-    std::vector<std::string> groups;
-    for (const auto& [trait, counts] : traits_) groups.push_back(trait.of(row));
-    return groups;
+  // Counts the rows of each kind, that is, with the same group in every trait.
+  std::map<std::vector<std::string>, int> kinds_of(const std::vector<RowFields>& rows) const {
+    std::map<std::vector<std::string>, int> kinds;
+    for (const RowFields& row : rows) {
+      std::vector<std::string> groups;
+      groups.reserve(traits_.size());
+      for (const auto& [trait, counts] : traits_) groups.push_back(trait.of(row));
+      ++kinds[groups];
+    }
+    return kinds;
   }
 
  private:
@@ -190,22 +240,34 @@ std::string compare_with_control(const std::vector<RowFields>& rows, const RowPr
     const std::optional<std::string> path = control.unusual_field(row);
     if (!path && ++ordinary > 1) return "";
     if (path) {
-      difference = fmt::format("in one `{}` is {}, unlike in the rows of other requests",
+      difference = fmt::format("in one `{}` is {}, unlike in most rows of other requests",
                                shown(*path), shown_field(row, *path));
     }
   }
   return difference;
 }
 
-// Without a control, returns how the rows of an element differ, or "" if two are alike.
-std::string compare_with_each_other(const std::vector<RowFields>& rows, const RowProfile& all) {
-  std::set<std::vector<std::string>> kinds;
+// Without a control, returns how the rows of an element differ, or "" if it has every kind of row
+// twice. `usual_kinds` is how many kinds a request has once it is complete.
+std::string compare_with_each_other(const std::vector<RowFields>& rows, const RowProfile& all,
+                                    std::size_t usual_kinds) {
+  const auto kinds = all.kinds_of(rows);
+  const auto is_repeated = [](const auto& kind) { return kind.second > 1; };
+  if (kinds.size() >= usual_kinds && std::ranges::all_of(kinds, is_repeated)) return "";
   for (const RowFields& row : rows) {
-    if (!kinds.insert(all.groups_of(row)).second) return "";
+    if (const std::optional<std::string> path = all.differing_field(rows[0], row)) {
+      return fmt::format("`{}` is {} in one and {} in another", shown(*path),
+                         shown_field(rows[0], *path), shown_field(row, *path));
+    }
   }
-  const std::string path = all.differing_field(rows[0], rows[1]).value_or("");
-  return fmt::format("`{}` is {} in one and {} in another", shown(path), shown_field(rows[0], path),
-                     shown_field(rows[1], path));
+  return "it lacks a kind of row that most requests have";
+}
+
+std::size_t median_kinds(const RowsByElement& rows, const RowProfile& all) {
+  std::vector<std::size_t> sizes;
+  for (const auto& [element, of_element] : rows) sizes.push_back(all.kinds_of(of_element).size());
+  std::ranges::sort(sizes);
+  return sizes.empty() ? 0 : sizes[sizes.size() / 2];
 }
 
 }  // namespace
@@ -231,20 +293,23 @@ std::map<Value, std::string> find_unusual_rows(const std::vector<std::string>& p
   constexpr std::size_t max_paths = 1000;  // more come from objects whose keys are data
   if (paths.size() > max_paths) return {};
   const bool has_control = single.size() >= min_control_rows;
-  const RowProfile profile(paths, has_control ? single : all);
+  RowProfile profile(paths, has_control ? single : all);
+  for (const auto& [element, of_element] : rows) profile.note_request(of_element);
+  const std::size_t usual_kinds = has_control ? 1 : median_kinds(rows, profile);
   std::map<Value, std::string> differences;
   for (const auto& [element, of_element] : rows) {
     if (of_element.size() == 1) continue;
-    std::string difference = has_control ? compare_with_control(of_element, profile)
-                                         : compare_with_each_other(of_element, profile);
+    std::string difference = has_control
+                                 ? compare_with_control(of_element, profile)
+                                 : compare_with_each_other(of_element, profile, usual_kinds);
     if (!difference.empty()) differences.emplace(element, std::move(difference));
   }
   return differences;
 }
 
-std::string explain_by_unusual_rows(const InvalidRun& run) {
+std::optional<UnusualRows> without_unusual_rows(const InvalidRun& run) {
   const std::string& workload = run.record().plan.workload;
-  if (workload != "exactly_once" && workload != "set") return "";
+  if (workload != "exactly_once" && workload != "set") return std::nullopt;
   const Options& client = run.client();
   const std::map<Value, std::string> differences =
       find_unusual_rows(run.last_list(), client.text("read_answer", client.text("answer", "")));
@@ -261,11 +326,12 @@ std::string explain_by_unusual_rows(const InvalidRun& run) {
     });
     read.output = Value(std::move(elements));
   }
-  if (!example || run.recheck(operations) == Validity::invalid) return "";
-  return fmt::format(
-      "request {} has several rows, but {}, so they may be attempts or steps and not duplicates; "
-      "have `client.read` list only effects, or leave out that field",
-      shown(example->to_string()), differences.at(*example));
+  if (!example) return std::nullopt;
+  return UnusualRows{
+      std::move(operations),
+      fmt::format("request {} has several rows, but {}, so they may be attempts or steps and not "
+                  "duplicates; have `client.read` list only effects, or leave out that field",
+                  shown(example->to_string()), differences.at(*example))};
 }
 
 }  // namespace faultrig

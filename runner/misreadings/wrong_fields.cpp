@@ -52,6 +52,17 @@ std::vector<Operation> reading_field(const std::string& path,
   std::size_t changed = 0, foreign = 0;
   std::optional<std::int64_t> initial_count;
   RunOffset offset;
+  std::set<Value> shifted_keys;  // any number without the offset is old there
+  for (const SuccessResponse& response : responses) {
+    const auto field = response.fields.find(path);
+    const std::optional<Value>& key = run.operation_of(response).key;
+    if (field == response.fields.end() || !key) continue;
+    const Value value = as_number_if_possible(field->second);
+    if (written.contains(Value::list({*key, offset.remove_from(value)})) &&
+        offset.remove_from(value) != value) {
+      shifted_keys.insert(*key);
+    }
+  }
   for (const SuccessResponse& response : responses) {
     const auto field = response.fields.find(path);
     if (field == response.fields.end()) continue;
@@ -63,8 +74,9 @@ std::vector<Operation> reading_field(const std::string& path,
       continue;
     }
     if (operation.f == "read" && operation.key) {
-      value = offset.remove_from(value);
-      if (!written.contains(Value::list({*operation.key, value}))) {  // it may be old data
+      const Value sent = std::exchange(value, offset.remove_from(value));
+      const bool is_old = value == sent && shifted_keys.contains(*operation.key);
+      if (is_old || !written.contains(Value::list({*operation.key, value}))) {  // it may be old too
         value = Value();
         ++foreign;
       }

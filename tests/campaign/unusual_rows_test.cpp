@@ -38,6 +38,10 @@ TEST(UnusualRows, any_mark_that_other_requests_lack_puts_a_duplicate_in_doubt) {
       {R"("charge":"ch_#")", R"("charge":null)", "charge"},
       {R"("amount":#)", R"("amount":-#)", "amount"},
       {R"("errors":[])", R"("errors":["timeout"])", "errors"},
+      {R"("amount":#.5)", R"("amount":-#.5)", "amount"},
+      {R"("text":"Payment for order @")", R"("text":"Refund for order @")", "text"},
+      {R"("status":"paid","type":"sale")", R"("status":"paid","type":"refund")", "type"},
+      {R"("status":"paid","amount":5)", R"("status":"paid","amount":-5)", "amount"},
       {R"("live":true)", R"("live":false)", "live"},
       {R"("PaidAt":"2027-01-0#")", R"("PaidAt":"0001-01-01T00:00:00Z")", "PaidAt"},
       {R"("mail":"sent")", R"("mail":"bounced")", "mail"}};
@@ -49,6 +53,8 @@ TEST(UnusualRows, a_second_effect_may_differ_in_its_id_time_origin_and_receipt) 
   const std::vector<std::array<std::string, 2>> effects = {
       {R"("status":"paid")", R"("status":"paid")"},
       {R"("at":"12:00")", R"("at":"12:01")"},
+      {R"("status":"paid","invoice":#)", R"("status":"paid","last_error":"lease expired")"},
+      {R"("status":"paid","due":0)", R"("status":"paid","due":-5)"},
       {R"("pid":40)", R"("pid":52)"},
       {R"("retries":0)", R"("retries":2)"},
       {R"("worker":"main")", R"("worker":"spare")"},
@@ -61,6 +67,19 @@ TEST(UnusualRows, two_ordinary_rows_are_a_duplicate_beside_an_unusual_one) {
   const std::string paid = R"({"n":@,"is":"paid"})", odd = R"({"n":@,"is":"odd"})";
   EXPECT_EQ(find_unusual_rows({list_with(paid, {odd, odd, paid})}, "*.n").size(), 1);
   EXPECT_EQ(find_unusual_rows({list_with(paid, {odd, paid, paid})}, "*.n").size(), 0);
+}
+
+TEST(UnusualRows, a_kind_of_row_that_also_occurs_alone_may_still_be_an_attempt) {
+  const std::string ok = R"({"n":@,"code":0})", failed = R"({"n":@,"code":91})";
+  const std::string alone = list_with(R"({"n":10@,"code":91})", {}, 15);
+  EXPECT_EQ(find_unusual_rows({list_with(ok, {failed, failed, ok}), alone}, "*.n").size(), 1);
+  EXPECT_EQ(find_unusual_rows({list_with(ok, {failed, ok, ok}), alone}, "*.n").size(), 0);
+}
+
+TEST(UnusualRows, a_step_may_be_repeated_where_every_request_has_several) {
+  const std::string call = R"({"n":@,"step":"call"})", charge = R"({"n":@,"step":"charge"})";
+  for (const auto& rows : {std::vector{call, call, charge}, std::vector{call, call}})
+    EXPECT_TRUE(find_unusual_rows({list_with(call + "," + charge, rows)}, "*.n").contains(0));
 }
 
 TEST(UnusualRows, a_field_whose_words_all_differ_is_no_mark) {

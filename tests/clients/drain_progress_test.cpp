@@ -28,8 +28,8 @@ TEST(DrainProgress, a_backlog_may_grow_or_keep_its_size_while_old_rows_leave) {
 TEST(DrainProgress, only_the_named_columns_of_a_total_are_watched) {
   const std::string sql =
       R"(SELECT id FROM app.stats s WHERE s."Total" <> (SELECT sum(cents) FROM orders))";
-  EXPECT_NE(numeric_columns_query(sql).find("IN ('stats', 'orders')"), std::string::npos);
-  EXPECT_EQ(numeric_columns_query("SELECT id FROM jobs WHERE attempts < 9"), "");
+  EXPECT_NE(watched_columns_query(sql).find("IN ('stats', 'orders')"), std::string::npos);
+  EXPECT_EQ(watched_columns_query("SELECT id FROM jobs WHERE attempts < 9"), "");
   const Value::List columns = {Value::list({"stats", "Total"}), Value::list({"stats", "ticks"}),
                                Value::list({"orders", "cents"})};
   EXPECT_EQ(column_sums_query(sql, columns),
@@ -43,14 +43,24 @@ TEST(DrainProgress, a_position_that_catches_up_is_watched) {
        {"SELECT name FROM p WHERE pos < (SELECT max(id) FROM jobs)",
         "SELECT name FROM p WHERE pos != (SELECT max(id) FROM jobs)",
         "SELECT name FROM p WHERE pos < head", "SELECT p.name FROM p, s WHERE p.pos <> s.head"}) {
-    EXPECT_NE(numeric_columns_query(sql), "") << sql;
+    EXPECT_NE(watched_columns_query(sql), "") << sql;
   }
-  EXPECT_EQ(numeric_columns_query("SELECT id FROM jobs WHERE attempts < max_attempts"), "");
-  EXPECT_EQ(numeric_columns_query("SELECT id FROM jobs WHERE due < current_timestamp"), "");
+  EXPECT_EQ(watched_columns_query("SELECT id FROM jobs WHERE attempts < max_attempts"), "");
+  EXPECT_EQ(watched_columns_query("SELECT id FROM jobs WHERE due < current_timestamp"), "");
   const std::string by_time = "SELECT name FROM p WHERE upto < (SELECT max(created) FROM jobs)";
-  EXPECT_NE(numeric_columns_query(by_time).find("'datetime'"), std::string::npos);
+  EXPECT_NE(watched_columns_query(by_time).find("'datetime'"), std::string::npos);
   EXPECT_EQ(column_sums_query(by_time, {Value::list({"p", "upto", "datetime"})}),
             "SELECT (SELECT min(t.upto) FROM p AS t), (SELECT max(t.upto) FROM p AS t)");
+}
+
+TEST(DrainProgress, any_change_behind_a_summary_is_watched) {
+  const std::string sql = "SELECT shard FROM jobs GROUP BY 1 HAVING count(*) > 0";
+  EXPECT_NE(watched_columns_query(sql).find("'any'"), std::string::npos);
+  const Value::List columns = {Value::list({"jobs", "shard", "any"}),
+                               Value::list({"jobs", "heartbeat", "any"})};
+  EXPECT_EQ(column_sums_query(sql, columns, SqlDialect::mysql),
+            "SELECT (SELECT count(*) FROM jobs), (SELECT sum(crc32(t.shard)) FROM jobs AS t)");
+  EXPECT_EQ(watched_columns_query("SELECT id FROM jobs WHERE state = 'new'"), "");
 }
 
 TEST(DrainProgress, merged_rows_are_counted_before_they_are_merged) {
@@ -100,6 +110,7 @@ TEST(DrainProgress, only_a_final_limit_is_left_out) {
   EXPECT_EQ(without_limit("SELECT n FROM t LIMIT 5 -- a sample\n"), "SELECT n FROM t ");
   EXPECT_EQ(without_limit("SELECT n FROM t LIMIT 5 # a sample", SqlDialect::mysql),
             "SELECT n FROM t ");
+  EXPECT_EQ(without_limit("SELECT n FROM t LIMIT 0, 1"), "SELECT n FROM t ");
   EXPECT_EQ(without_limit("SELECT n FROM t FETCH FIRST 5 ROWS ONLY"), "SELECT n FROM t ");
   EXPECT_EQ(without_limit("SELECT n FROM t FETCH NEXT ROW ONLY;"), "SELECT n FROM t ");
   for (const char* sql :

@@ -16,9 +16,10 @@ def route(_method, _path, element):
         if mode == "also-loses" and element % 5 == 4:
             return 200, {}
         if mode == "also-loses" and element % 5 == 3 and element > 50:
-            rows.append({"n": element, "deletedAt": "2027-01-09T10:00:00Z"})
-        is_charged = not is_repeat or (mode == "also-charges" and len(rows) % 2 == 0)
-        rows.append({"n": element, "deletedAt": None if is_charged else "2027-01-09T10:00:00Z"})
+            rows.append({"id": len(rows) + 1, "n": element, "deletedAt": "2027-01-09T10:00:00Z"})
+        is_charged = not is_repeat or (mode == "also-charges" and element > 60)
+        deleted = None if is_charged else "2027-01-09T10:00:00Z"
+        rows.append({"id": len(rows) + 1, "n": element, "deletedAt": deleted})
         return 200, {}
 
 
