@@ -145,16 +145,29 @@ bool is_unfinished(const Value& row) {
          std::ranges::none_of(row.as_map(), marks_success);
 }
 
+bool is_true_or_positive(const Value& value) {
+  const Value number = unquoted_integer(value);
+  return is_true_flag(value) || (number.is_number() && number > Value(0));
+}
+
 // A canceled order may have been charged all the same.
 bool has_lasting_effect(const Value& row) {
   if (const Value* const attributes = row.find("attributes")) {
     if (has_lasting_effect(*attributes)) return true;
   }
   const auto is_effect = [](const Value::Field& field) {
-    return strings::is_among(field.first, effect_flags) && is_true_flag(field.second);
+    const std::string name = strings::lower_case(field.first);
+    if (is_status(field))
+      return strings::contains_any(name, {"payment", "charge"}) && marks_success(field);
+    return strings::contains_any(name, {"applied", "paid", "charged", "captured"}) &&
+           !strings::contains(name, "unpaid") && is_true_or_positive(field.second);
+  };
+  const auto is_refund = [](const Value::Field& field) {
+    return strings::contains(strings::lower_case(field.first), "refunded") &&
+           is_true_or_positive(field.second);
   };
   return row.is_map() && std::ranges::any_of(row.as_map(), is_effect) &&
-         !is_true_flag(row.field_or_nil("refunded"));
+         std::ranges::none_of(row.as_map(), is_refund);
 }
 
 bool has_certainly_failed(const Value& row) {

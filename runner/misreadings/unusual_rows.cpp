@@ -95,8 +95,9 @@ bool describes_notification(const std::string& path) {
 }
 
 bool names_code(const std::string& path) {
-  return strings::contains_any(strings::lower_case(path),
-                               {"stat", "code", "result", "outcome", "type", "kind"});
+  return strings::contains_any(
+      strings::lower_case(path),
+      {"stat", "code", "result", "outcome", "type", "kind", "event", "action", "step"});
 }
 
 // Times and IDs have digits.
@@ -108,34 +109,33 @@ std::string words_without_digits(std::string_view text) {
 }
 
 bool states_success(const RowFields& row) {
-  constexpr std::string_view words[] = {"succeeded", "paid", "charged", "captured"};
+  constexpr std::string_view words[] = {"succeeded", "paid",    "charged", "captured", "sent",
+                                        "delivered", "shipped", "issued",  "booked"};
   return std::ranges::any_of(row, [&](const auto& field) {
     return strings::lower_case(field.first) == "status" && field.second.is_string() &&
            strings::is_among(strings::lower_case(field.second.as_string()), words);
   });
 }
 
-// A row that has succeeded is an effect, unless it is of another kind or has been undone. Its
-// references, figures and earlier errors say neither.
-bool may_qualify_success(const std::string& path, const Value& value) {
+// A row that has succeeded is an effect, unless it is of another kind, did nothing or was undone.
+bool may_qualify_success(const std::string& path) {
   const std::string name = strings::lower_case(path);
-  if (strings::contains(name, "error")) return false;
+  if (strings::contains_any(name, {"error", "prev", "last", "before", "job."})) return false;
   return names_code(path) ||
-         strings::contains_any(name, {"amount", "cents", "total", "refund", "delet", "void",
-                                      "cancel", "revers", "dup"}) ||
-         (value.is_string() ? !words_without_digits(value.as_string()).empty()
-                            : !value.is_number());
+         strings::contains_any(
+             name, {"descr", "message", "reason", "amount", "cents", "total", "sent", "count",
+                    "refund", "delet", "void", "cancel", "revers", "dup", "replay", "skip"});
 }
 
 void drop_irrelevant_fields(RowFields& row) {
-  const bool has_amount = std::ranges::any_of(row, [](const auto& field) {
-    return strings::contains_any(strings::lower_case(field.first),
-                                 {"amount", "price", "cents", "paid", "charge"});
+  const bool is_charge = std::ranges::any_of(row, [](const auto& field) {
+    const std::string name = strings::lower_case(field.first);
+    return name.starts_with("amount") || name.starts_with("charge") || name == "paid";
   });
   std::erase_if(row, [&, has_succeeded = states_success(row)](const auto& field) {
     return describes_origin(field.first, field.second) ||
-           (has_amount && describes_notification(field.first)) ||
-           (has_succeeded && !may_qualify_success(field.first, field.second));
+           (is_charge && describes_notification(field.first)) ||
+           (has_succeeded && !may_qualify_success(field.first));
   });
 }
 
@@ -181,9 +181,11 @@ class RowProfile {
   }
 
   // If one request has rows of two groups, they may be attempts or steps, however common both are.
-  // Only the largest group then counts as usual.
+  // Only the largest group then counts as usual. Other words, such as a carrier's name, may be
+  // chosen anew for each effect.
   void note_request(const std::vector<RowFields>& rows) {
     for (auto& [trait, counts] : traits_) {
+      if (trait.is_exact && !names_code(trait.path)) continue;
       const auto differs = [&, &trait = trait](const RowFields& row) {
         return trait.of(row) != trait.of(rows.front());
       };

@@ -42,6 +42,8 @@ TEST(UnusualRows, any_mark_that_other_requests_lack_puts_a_duplicate_in_doubt) {
       {R"("text":"Payment for order @")", R"("text":"Refund for order @")", "text"},
       {R"("status":"paid","type":"sale")", R"("status":"paid","type":"refund")", "type"},
       {R"("status":"paid","amount":5)", R"("status":"paid","amount":-5)", "amount"},
+      {R"("price":5,"sms":"sent")", R"("price":5,"sms":"held")", "sms"},
+      {R"("status":"succeeded","sent":1)", R"("status":"succeeded","sent":0)", "sent"},
       {R"("live":true)", R"("live":false)", "live"},
       {R"("PaidAt":"2027-01-0#")", R"("PaidAt":"0001-01-01T00:00:00Z")", "PaidAt"},
       {R"("mail":"sent")", R"("mail":"bounced")", "mail"}};
@@ -55,6 +57,7 @@ TEST(UnusualRows, a_second_effect_may_differ_in_its_id_time_origin_and_receipt) 
       {R"("at":"12:00")", R"("at":"12:01")"},
       {R"("status":"paid","invoice":#)", R"("status":"paid","last_error":"lease expired")"},
       {R"("status":"paid","due":0)", R"("status":"paid","due":-5)"},
+      {R"("status":"sent","by":"new")", R"("status":"sent","by":"retry","previous_status":"x")"},
       {R"("pid":40)", R"("pid":52)"},
       {R"("retries":0)", R"("retries":2)"},
       {R"("worker":"main")", R"("worker":"spare")"},
@@ -74,6 +77,12 @@ TEST(UnusualRows, a_kind_of_row_that_also_occurs_alone_may_still_be_an_attempt) 
   const std::string alone = list_with(R"({"n":10@,"code":91})", {}, 15);
   EXPECT_EQ(find_unusual_rows({list_with(ok, {failed, failed, ok}), alone}, "*.n").size(), 1);
   EXPECT_EQ(find_unusual_rows({list_with(ok, {failed, ok, ok}), alone}, "*.n").size(), 0);
+}
+
+TEST(UnusualRows, each_effect_may_get_another_of_the_usual_words) {
+  const std::string road = R"({"n":@,"carrier":"road"})", air = R"({"n":@,"carrier":"air"})";
+  const std::string others = list_with(R"({"n":10@,"carrier":"air"})", {}, 15);
+  EXPECT_TRUE(find_unusual_rows({list_with(road, {road, air}), others}, "*.n").empty());
 }
 
 TEST(UnusualRows, a_step_may_be_repeated_where_every_request_has_several) {

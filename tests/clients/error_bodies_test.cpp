@@ -116,6 +116,20 @@ TEST(ErrorBodies, a_canceled_row_that_was_paid_is_uncertain_unless_refunded) {
   }
 }
 
+TEST(ErrorBodies, a_canceled_row_may_say_in_other_words_that_it_was_paid) {
+  const auto is_uncertain = [](const std::string& fields) {
+    std::vector<MarkedRow> uncertain;
+    without_failed_attempts(R"([{"n":1},{"n":1,"status":"canceled",)" + fields + "}]", "*.n",
+                            &uncertain);
+    return !uncertain.empty();
+  };
+  EXPECT_TRUE(is_uncertain(R"("isPaid":true)"));
+  EXPECT_TRUE(is_uncertain(R"("amount_paid":1200)"));
+  EXPECT_TRUE(is_uncertain(R"("payment_status":"paid","amount_refunded":"0.00")"));
+  EXPECT_FALSE(is_uncertain(R"("payment_status":"paid","amount_refunded":"12.00")"));
+  EXPECT_FALSE(is_uncertain(R"("amount_paid":0,"order_status":"paid")"));
+}
+
 TEST(ErrorBodies, a_flag_may_be_a_number_or_text) {
   const std::string done = R"({"n":1,"success":1})";
   for (const std::string flag : {"0", R"("0")", R"("f")"})
