@@ -112,7 +112,8 @@ bool DepartedRows::has_any() const {
 
 std::string without_limit(const std::string& sql, SqlDialect dialect) {
   static const LogExpression final_limit(
-      R"(\s(?<clause>limit\s+(0\s*,\s*)?[1-9]\d*|fetch\s+(first|next)\s+([1-9]\d*\s+)?rows?\s+only)[\s;]*$)");
+      R"(\s(?<clause>limit\s+(0\s*,\s*)?[1-9]\d*|)"
+      R"(fetch\s+(first|next)\s+([1-9]\d*\s+)?rows?\s+only)[\s;]*$)");
   std::string text;  // with blanks in place of comments
   for (const std::string_view token : sql_tokens(sql, dialect)) text += token;
   const std::string lower = strings::lower_case(text);

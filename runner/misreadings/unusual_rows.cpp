@@ -96,7 +96,7 @@ bool describes_notification(const std::string& path) {
 
 bool names_code(const std::string& path) {
   return strings::contains_any(
-      strings::lower_case(path),
+      strings::replace_all(strings::lower_case(path), "transaction", ""),
       {"stat", "code", "result", "outcome", "type", "kind", "event", "action", "step"});
 }
 
@@ -178,6 +178,9 @@ class RowProfile {
         if (in_rare_groups * 5 <= rows_) traits_.emplace_back(trait, std::move(counts));
       }
     }
+    // The status decides which other fields count, so it is the one to report.
+    std::ranges::stable_partition(
+        traits_, [](const auto& one) { return strings::lower_case(one.first.path) == "status"; });
   }
 
   // If one request has rows of two groups, they may be attempts or steps, however common both are.

@@ -44,6 +44,7 @@ TEST(UnusualRows, any_mark_that_other_requests_lack_puts_a_duplicate_in_doubt) {
       {R"("status":"paid","amount":5)", R"("status":"paid","amount":-5)", "amount"},
       {R"("price":5,"sms":"sent")", R"("price":5,"sms":"held")", "sms"},
       {R"("status":"succeeded","sent":1)", R"("status":"succeeded","sent":0)", "sent"},
+      {R"("at":"1:00","status":"paid")", R"("at":"1:00","status":"held")", "status"},
       {R"("live":true)", R"("live":false)", "live"},
       {R"("PaidAt":"2027-01-0#")", R"("PaidAt":"0001-01-01T00:00:00Z")", "PaidAt"},
       {R"("mail":"sent")", R"("mail":"bounced")", "mail"}};
