@@ -246,7 +246,7 @@ class HttpConversation final : public ProtocolSession {
         settings_.run->row_counts = counts;
         settings_.run->failed_elements = std::move(failed);
         settings_.run->marked_rows = std::move(marked_rows);
-        settings_.run->last_list.assign(1, std::move(answer.body));
+        settings_.run->last_list = {answer.body};
         co_return body;
       }
       pages.push_back(page->as_list());

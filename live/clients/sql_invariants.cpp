@@ -243,16 +243,15 @@ class SqlInvariantWatch final : public RunObserver {
     std::string code;           // see code_of
     std::string count_query;    // see unmerged_count_query
     SqlDialect dialect;
-    std::optional<Value> min_count = {};
-    Time count_due{};
     // One that depends on the time becomes eventual if it returns rows after a clock fault.
     bool is_eventual = invariant.is_eventual;
+    std::optional<Value> min_count = {};
+    Time count_due{};
     std::string rows_under_skew = {};  // describes those
     std::optional<Time> definitions_asked = {};
     Time due{};
     bool is_in_flight = false, has_worked = false, has_held_at_end = false;
     bool has_returned_rows = false;
-    DepartedRows departed = {};
     bool has_kept_one_row = false;  // every result has had one row, even that before the load
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
@@ -260,6 +259,7 @@ class SqlInvariantWatch final : public RunObserver {
     std::string late_rejection = {};
     std::string data_error = {};  // the first that hid the result of one that must always hold
     DrainProgress drain = {};     // of an eventual one, after healing
+    DepartedRows departed = {};
     std::optional<Time> last_progress = {};
     bool hides_progress = false;  // no deadline is stated, and no result has shown a backlog's size
     std::multiset<Value> initial_rows = {};

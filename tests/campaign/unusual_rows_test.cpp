@@ -88,8 +88,9 @@ TEST(UnusualRows, each_effect_may_get_another_of_the_usual_words) {
 
 TEST(UnusualRows, a_step_may_be_repeated_where_every_request_has_several) {
   const std::string call = R"({"n":@,"step":"call"})", charge = R"({"n":@,"step":"charge"})";
+  const std::string complete = call + "," + charge;
   for (const auto& rows : {std::vector{call, call, charge}, std::vector{call, call}})
-    EXPECT_TRUE(find_unusual_rows({list_with(call + "," + charge, rows)}, "*.n").contains(0));
+    EXPECT_TRUE(find_unusual_rows({list_with(complete, rows)}, "*.n").contains(0));
 }
 
 TEST(UnusualRows, a_field_whose_words_all_differ_is_no_mark) {
