@@ -289,7 +289,7 @@ void AgingRows::take_forecast(const Value::List* rows, Elapsed now) {
   distant_rows_ = std::max<std::int64_t>(0, forecast->distant_rows - initial_distant_rows_);
   // Initial rows that have left must not make up for rows of the run.
   near_rows_ = forecast->near_rows;
-  if (distant_rows_ == 0 && forecast->distant_rows > 0 && !initial_ids_.empty())
+  if (distant_rows_ == 0 && forecast->distant_rows > 0 && initial_distant_rows_ > 0)
     ask_for_rows_at(forecast->fullest);
   // A row that is kept fresh, such as a heartbeat, asks for the same wait again and again.
   if (forecast->wait > longest_need_) {

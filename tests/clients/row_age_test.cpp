@@ -81,12 +81,24 @@ TEST(RowAge, the_wait_starts_again_while_rows_leave) {
 TEST(RowAge, only_the_distant_rows_of_the_run_count) {
   AgingRows rows = with_definitions(overdue);
   rows.take_initial_forecast(forecast(0, 0, 3));
-  rows.take_distant_rows({});
+  const Value::List old = {Value::list({1}), Value::list({2}), Value::list({3})};
+  rows.take_distant_rows(old);
   take(rows, forecast(0, 0, 5), 0s);
   EXPECT_EQ(rows.distant_rows(), 2);
   EXPECT_TRUE(rows.is_waiting(74s));
   take(rows, forecast(0, 0, 3), 1s);
+  rows.take_distant_rows(old);
   EXPECT_FALSE(rows.is_waiting(1s));
+}
+
+TEST(RowAge, initial_rows_may_leave_before_their_ids_are_read) {
+  AgingRows rows = with_definitions(overdue);
+  rows.take_initial_forecast(forecast(0, 0, 3));
+  rows.take_distant_rows({});
+  take(rows, forecast(0, 0, 1), 0s);
+  EXPECT_TRUE(rows.is_waiting(0s));
+  rows.take_distant_rows({Value::list({7})});
+  EXPECT_EQ(rows.distant_rows(), 1);
 }
 
 TEST(RowAge, initial_rows_that_have_left_do_not_make_up_for_those_of_the_run) {
