@@ -253,12 +253,12 @@ std::string compare_with_control(const std::vector<RowFields>& rows, const RowPr
 }
 
 // Without a control, returns how the rows of an element differ, or "" if it has every kind of row
-// twice. `usual_kinds` is how many kinds a request has once it is complete.
+// twice. `min_kinds` is how many kinds a request has once it is complete.
 std::string compare_with_each_other(const std::vector<RowFields>& rows, const RowProfile& all,
-                                    std::size_t usual_kinds) {
+                                    std::size_t min_kinds) {
   const auto kinds = all.kinds_of(rows);
   const auto is_repeated = [](const auto& kind) { return kind.second > 1; };
-  if (kinds.size() >= usual_kinds && std::ranges::all_of(kinds, is_repeated)) return "";
+  if (kinds.size() >= min_kinds && std::ranges::all_of(kinds, is_repeated)) return "";
   for (const RowFields& row : rows) {
     if (const std::optional<std::string> path = all.differing_field(rows[0], row)) {
       return fmt::format("`{}` is {} in one and {} in another", shown(*path),
@@ -300,13 +300,12 @@ std::map<Value, std::string> find_unusual_rows(const std::vector<std::string>& p
   const bool has_control = single.size() >= min_control_rows;
   RowProfile profile(paths, has_control ? single : all);
   for (const auto& [element, of_element] : rows) profile.note_request(of_element);
-  const std::size_t usual_kinds = has_control ? 1 : median_kinds(rows, profile);
+  const std::size_t min_kinds = has_control ? 1 : median_kinds(rows, profile);
   std::map<Value, std::string> differences;
   for (const auto& [element, of_element] : rows) {
     if (of_element.size() == 1) continue;
-    std::string difference = has_control
-                                 ? compare_with_control(of_element, profile)
-                                 : compare_with_each_other(of_element, profile, usual_kinds);
+    std::string difference = has_control ? compare_with_control(of_element, profile)
+                                         : compare_with_each_other(of_element, profile, min_kinds);
     if (!difference.empty()) differences.emplace(element, std::move(difference));
   }
   return differences;
