@@ -112,6 +112,10 @@ class LockAnomalyFinder {
     std::int64_t depth = 0;  // its acknowledged acquires that it has not tried to release
     ReleaseIndex releases;   // those of its releases that may have freed the lock
   };
+  struct Release {
+    const Operation* operation;
+    bool is_by_holder;
+  };
 
   Value owner_of(const Operation& operation) const {
     return has_owners_ ? lock_owner_of(operation) : Value(operation.process);
@@ -127,7 +131,8 @@ class LockAnomalyFinder {
       owner.depth = evidence_.model == "reentrant-lock" ? owner.depth + 1 : 1;
     } else if (call == LockCall::release) {
       if (owner.depth == 0 && !has_owners_) releases_for_others_.add(operation);
-      if (has_owners_ && operation.outcome == Outcome::ok) releases_.push_back(&operation);
+      if (has_owners_ && operation.outcome == Outcome::ok)
+        releases_.push_back({&operation, owner.depth > 0});
       if (owner.depth <= 1) owner.releases.add(operation);
       if (owner.depth > 0) --owner.depth;
     }
@@ -151,6 +156,22 @@ class LockAnomalyFinder {
     return {};
   }
 
+  // Returns another client's release that may have taken effect between the two acquires. That of
+  // the previous holder often overlaps the first, and says nothing.
+  const Operation* find_other_release(const Operation& first, const Operation& second) const {
+    const Operation* overlapping = nullptr;
+    for (const auto& [release, is_by_holder] : releases_) {
+      if (owner_of(*release) == owner_of(first) || release->completed_at < first.invoked_at ||
+          release->invoked_at > second.completed_at) {
+        continue;
+      }
+      const bool follows_first = release->invoked_at > first.completed_at;
+      if (follows_first && release->completed_at < second.completed_at) return release;
+      if (follows_first || !is_by_holder) overlapping = release;
+    }
+    return overlapping;
+  }
+
   Anomaly describe_holders(const Operation& first, const Operation& second) const {
     std::vector<Sentence> sentences = {
         outcome_sentence(first), outcome_sentence(second),
@@ -166,15 +187,10 @@ class LockAnomalyFinder {
                       value_words(owner_of(holder)), value_words(owner_of(intruder)),
                       value_words(intruder.output)));
     }
-    const auto release = std::ranges::find_if(releases_, [&](const Operation* one) {
-      return owner_of(*one) != owner_of(first) && one->invoked_at > first.completed_at &&
-             one->completed_at < second.completed_at;
-    });
-    if (release != releases_.end()) {
+    if (const Operation* const release = find_other_release(first, second)) {
       sentences.emplace_back(fmt::format(
-          "A release by client {} was acknowledged meanwhile, but it must not free another "
-          "client's lock.",
-          value_words(owner_of(**release))));
+          "A release by client {} ran meanwhile, but it must not free another client's lock.",
+          value_words(owner_of(*release))));
     }
     const bool are_named = !first.input.is_nil() && !second.input.is_nil();
     if (evidence_.model == "mutex" && are_named && first.input != second.input) {
@@ -193,7 +209,7 @@ class LockAnomalyFinder {
   const NotLinearizable& evidence_;
   bool has_owners_;
   std::vector<const Operation*> acquires_;  // acknowledged, by completion
-  std::vector<const Operation*> releases_;  // acknowledged; only of a lock with owners
+  std::vector<Release> releases_;           // acknowledged; only of a lock with owners
   std::map<Value, Owner> owners_;
   ReleaseIndex releases_for_others_;
 };

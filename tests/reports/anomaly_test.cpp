@@ -292,6 +292,22 @@ TEST(Anomaly, TheFirstOfTwoHoldersMayHaveWaited) {
   }
 }
 
+TEST(Anomaly, AnotherClientsReleaseIsNamedIfItMayLieBetweenTheAcquires) {
+  const auto names_release = [](const std::string& of_p2) {
+    const std::string holders =
+        "p0                          |--acquire--|\n"
+        "p1                                                      |--acquire--|\n";
+    const Anomaly anomaly = recognised_lock("fenced-lock", holders + of_p2 + "\n");
+    EXPECT_EQ(anomaly.shape, Shape::held_by_two);
+    return told(anomaly).find("A release by client 2") != std::string::npos;
+  };
+  EXPECT_TRUE(names_release("p2                                        |-release-|"));
+  EXPECT_TRUE(names_release("p2                   |-release-|"));
+  EXPECT_TRUE(names_release("p2" + std::string(60, ' ') + "|-release-|"));
+  EXPECT_FALSE(names_release("p2  |-release-|"));
+  EXPECT_FALSE(names_release("p2  |-acquire-|      |-release-|")) << "it was the previous holder";
+}
+
 TEST(Anomaly, AReentrantLockIsHeldUntilItsLastRelease) {
   const std::string twice = "p0  |-acquire-| |-acquire-| |-release-|";
   const std::string other = "\np1" + std::string(56, ' ') + "|-acquire-|\n";
