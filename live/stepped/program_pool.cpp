@@ -39,6 +39,11 @@ void ProgramPool::release(const ProgramCommand& command, const ProgramEnvironmen
   idle_[{command, environment}].push_back(std::move(process));
 }
 
+void ProgramPool::discard_idle() {
+  const std::lock_guard lock(mutex_);
+  idle_.clear();
+}
+
 void ProgramPool::run_start_jobs() {
   leave_shared_core();
   std::unique_lock lock(mutex_);

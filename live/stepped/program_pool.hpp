@@ -39,6 +39,9 @@ class ProgramPool {
   void release(const ProgramCommand& command, const ProgramEnvironment& environment,
                std::unique_ptr<ProgramProcess> process);
 
+  // Ends the idle processes, so that later runs get new ones.
+  void discard_idle();
+
   Timeouts& timeouts() { return timeouts_; }
 
  private:

@@ -46,6 +46,8 @@ class SteppedTarget {
                                          environment_of(settings));
   }
 
+  void discard_idle() { pool_.discard_idle(); }
+
   void try_once(const NodeSettings& settings, const Surroundings& around) {
     const std::lock_guard lock(mutex_);
     if (was_tried_) return;
@@ -105,8 +107,7 @@ class SteppedTarget {
   ProgramPool pool_;
 };
 
-SimulatedTarget simulated(const TargetManifest& manifest) {
-  const auto target = std::make_shared<SteppedTarget>(manifest);
+SimulatedTarget simulated(const TargetManifest& manifest, SteppedTarget* target) {
   SimulatedTarget simulated;
   simulated.name = manifest.name;
   simulated.make_node = [target](const NodeSettings& settings) {
@@ -118,18 +119,36 @@ SimulatedTarget simulated(const TargetManifest& manifest) {
   return simulated;
 }
 
+struct KnownTarget {
+  explicit KnownTarget(const TargetManifest& manifest)
+      : program(manifest), target(simulated(manifest, &program)) {}
+  SteppedTarget program;
+  SimulatedTarget target;
+};
+
+struct KnownTargets {
+  std::mutex mutex;
+  std::map<std::tuple<std::string, ProgramCommand, ProgramEnvironment>, KnownTarget> by_program;
+};
+
+KnownTargets& known_targets() {
+  static KnownTargets known;
+  return known;
+}
+
 }  // namespace
 
 const SimulatedTarget* stepped_target(const TargetManifest& manifest) {
-  using Known =
-      std::map<std::tuple<std::string, ProgramCommand, ProgramEnvironment>, SimulatedTarget>;
-  static std::mutex mutex;
-  static Known known;
-  const std::lock_guard lock(mutex);
-  const Known::key_type key{manifest.file, manifest.command, manifest.environment};
-  const auto at = known.find(key);
-  if (at != known.end()) return &at->second;
-  return &known.emplace(key, simulated(manifest)).first->second;
+  KnownTargets& known = known_targets();
+  const std::lock_guard lock(known.mutex);
+  const std::tuple key{manifest.file, manifest.command, manifest.environment};
+  return &known.by_program.try_emplace(key, manifest).first->second.target;
+}
+
+void discard_idle_programs() {
+  KnownTargets& known = known_targets();
+  const std::lock_guard lock(known.mutex);
+  for (auto& [key, one] : known.by_program) one.program.discard_idle();
 }
 
 }  // namespace faultrig::live

@@ -14,4 +14,8 @@ namespace faultrig::live {
 // to finish the step.
 const SimulatedTarget* stepped_target(const TargetManifest& manifest);
 
+// Ends the idle processes of these targets. The next run then finds no global variable that an
+// earlier one has set.
+void discard_idle_programs();
+
 }  // namespace faultrig::live
