@@ -80,13 +80,51 @@ void collect_rows(const Value& value, std::string_view answer,
   }
 }
 
-// A second effect may well differ in who made it, and on which attempt.
+// A second effect may well differ in who made it, on which attempt, and in what came before it.
 bool describes_origin(const std::string& path, const Value& value) {
+  constexpr std::string_view origins[] = {"node",      "redelivered", "recovered", "resumed",
+                                          "reclaimed", "is_retry",    "isretry"};
+  constexpr std::string_view triggers[] = {"trigger", "triggered_by", "origin", "source", "via"};
   const std::string name = strings::lower_case(path.substr(path.rfind('.') + 1));
-  return name == "node" || name == "redelivered" ||
+  if (strings::is_among(name, triggers) && value.is_string()) {
+    return strings::contains_any(strings::lower_case(value.as_string()),
+                                 {"retry", "retried", "redeliver", "recover", "requeue"});
+  }
+  return strings::is_among(name, origins) || name.starts_with("prev") ||
+         (value.is_number() && name.ends_with("before")) ||
          (value.is_integer() && strings::contains_any(name, {"attempt", "retr", "tries"})) ||
          (strings::contains_any(name, {"worker", "host", "instance", "replica", "consumer"}) &&
           !strings::contains_any(name, {"stat", "error"}));
+}
+
+// Whether all rows of a request include the same job. Its fields then say nothing about any row.
+bool share_job(const RowsByElement& rows, const std::string& prefix) {
+  return std::ranges::all_of(rows, [id = prefix + "id"](const auto& request) {
+    const RowFields& first = request.second.front();
+    return std::ranges::all_of(request.second, [&](const RowFields& row) {
+      return row.contains(id) && first.contains(id) && row.at(id) == first.at(id);
+    });
+  });
+}
+
+// A field that describes the origin of one row is dropped from all.
+void drop_origins(RowsByElement& rows) {
+  std::vector<std::string> jobs = {"job.", "task."};
+  std::erase_if(jobs, [&](const std::string& prefix) { return !share_job(rows, prefix); });
+  std::set<std::string> paths;
+  for (const auto& [element, of_element] : rows) {
+    for (const RowFields& row : of_element) {
+      for (const auto& field : row) {
+        const auto is_in = [&](const std::string& job) { return field.first.starts_with(job); };
+        if (describes_origin(field.first, field.second) || std::ranges::any_of(jobs, is_in))
+          paths.insert(field.first);
+      }
+    }
+  }
+  for (auto& [element, of_element] : rows) {
+    for (RowFields& row : of_element)
+      std::erase_if(row, [&](const auto& field) { return paths.contains(field.first); });
+  }
 }
 
 // A charge has taken effect, whatever became of its receipt.
@@ -133,8 +171,7 @@ void drop_irrelevant_fields(RowFields& row) {
     return name.starts_with("amount") || name.starts_with("charge") || name == "paid";
   });
   std::erase_if(row, [&, has_succeeded = states_success(row)](const auto& field) {
-    return describes_origin(field.first, field.second) ||
-           (is_charge && describes_notification(field.first)) ||
+    return (is_charge && describes_notification(field.first)) ||
            (has_succeeded && !may_qualify_success(field.first));
   });
 }
@@ -285,6 +322,7 @@ std::map<Value, std::string> find_unusual_rows(const std::vector<std::string>& p
   } catch (const JsonError&) {
     return {};
   }
+  drop_origins(rows);
   std::set<std::string> paths;
   std::vector<const RowFields*> all, single;
   for (auto& [element, of_element] : rows) {

@@ -130,6 +130,15 @@ TEST(ErrorBodies, a_canceled_row_may_say_in_other_words_that_it_was_paid) {
   EXPECT_FALSE(is_uncertain(R"("amount_paid":0,"order_status":"paid")"));
 }
 
+TEST(ErrorBodies, a_row_flagged_as_a_duplicate_may_still_be_a_second_charge) {
+  for (const std::string status : {"captured", "ignored"}) {
+    std::vector<MarkedRow> uncertain;
+    without_failed_attempts(R"([{"n":1},{"n":1,"is_duplicate":true,"status":")" + status + "\"}]",
+                            "*.n", &uncertain);
+    EXPECT_EQ(uncertain.size(), status == "captured" ? 1U : 0U);
+  }
+}
+
 TEST(ErrorBodies, a_flag_may_be_a_number_or_text) {
   const std::string done = R"({"n":1,"success":1})";
   for (const std::string flag : {"0", R"("0")", R"("f")"})
