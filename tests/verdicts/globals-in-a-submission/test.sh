@@ -8,4 +8,4 @@ expect_output 'faultrig grade counter \. --item works --seeds 1\.\.20'
 expect_exit 0 faultrig grade counter work --item works --seeds 1..20
 expect_output ' 0 of 20 points'
 expect_exit 0 faultrig grade counter work --item works --seed 3
-expect_output '20 of 20 points'
+expect_output 'VALID No anomalies'
