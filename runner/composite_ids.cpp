@@ -14,6 +14,8 @@
 namespace faultrig {
 namespace {
 
+constexpr std::string_view digits = "0123456789", separators = " \t\r\n,;|";
+
 bool is_metadata_name(const std::string& field) {
   const std::string name = strings::lower_case(field);
   return name == "ts" || name == "at" || name.ends_with("_at") || field.ends_with("At") ||
@@ -21,21 +23,38 @@ bool is_metadata_name(const std::string& field) {
                                       "elapsed", "duration", "latency", "took", "meta"});
 }
 
-// The fields of an object at any depth, by their paths as in `client.answer`.
+// Matches a time of day or a fraction.
+bool looks_like_time(std::string_view word) {
+  const std::size_t mark = word.find_first_of(".:");
+  return mark > 0 && mark != word.npos && word.find_first_of(digits, mark - 1) == mark - 1 &&
+         word.find_first_of(digits, mark) == mark + 1;
+}
+
+// The fields of an object or a list at any depth, by their paths as in `client.answer`.
 struct IdFields {
   Value::Map content;
   std::size_t metadata = 0;
 
-  void add(const Value& object, const std::string& prefix) {
-    for (const auto& [name, value] : object.as_map()) {
-      // A fraction is a measurement, whatever its name.
-      if (is_metadata_name(name) || value.kind() == Value::Kind::real) {
-        ++metadata;
-      } else if (value.is_map()) {
-        add(value, prefix + name + ".");
-      } else {
-        content.emplace_back(prefix + name, value);
-      }
+  void add_parts(const Value& whole, const std::string& prefix) {
+    if (whole.is_map()) {
+      for (const auto& [name, value] : whole.as_map())
+        add(prefix + name, value, is_metadata_name(name));
+      return;
+    }
+    std::size_t index = 0;
+    for (const Value& item : whole.as_list())
+      add(prefix + std::to_string(index++), item,
+          item.is_string() && looks_like_time(item.as_string()));
+  }
+
+  void add(const std::string& path, const Value& value, bool is_metadata) {
+    // A fraction is a measurement, whatever its name.
+    if (is_metadata || value.kind() == Value::Kind::real) {
+      ++metadata;
+    } else if (value.is_map() || value.is_list()) {
+      add_parts(value, path + ".");
+    } else {
+      content.emplace_back(path, value);
     }
   }
 };
@@ -49,14 +68,9 @@ bool may_hold_whole_id(const Value::Field& field) {
 
 // The words of a text, as the fields of an object. A time of day or a fraction is no part of an ID.
 IdFields fields_of_text(const std::string& text) {
-  constexpr std::string_view digits = "0123456789";
   IdFields fields;
-  for (const std::string_view word : strings::words(text, " \t\r\n")) {
-    const std::size_t mark = word.find_first_of(".:");
-    const bool is_time = mark > 0 && mark != word.npos &&
-                         word.find_first_of(digits, mark - 1) == mark - 1 &&
-                         word.find_first_of(digits, mark) == mark + 1;
-    if (is_time) {
+  for (const std::string_view word : strings::words(text, separators)) {
+    if (looks_like_time(word)) {
       ++fields.metadata;
     } else if (word.find_first_of(digits) != word.npos) {
       fields.content.emplace_back(std::to_string(fields.content.size() + 1), std::string(word));
@@ -75,10 +89,12 @@ void doubt_composite_ids(JudgedRun& run) {
   Value repeated;
   bool has_several_fields = false;
   for (const Operation& one : run.history.operations()) {
-    const bool is_text = one.output.is_string() && strings::contains(one.output.as_string(), " ");
-    if (!one.output.is_map() && !is_text) continue;
+    const bool is_text =
+        one.output.is_string() &&
+        strings::trim(one.output.as_string()).find_first_of(separators) != std::string::npos;
+    if (!one.output.is_map() && !one.output.is_list() && !is_text) continue;
     IdFields fields = is_text ? fields_of_text(one.output.as_string()) : IdFields();
-    if (!is_text) fields.add(one.output, "");
+    if (!is_text) fields.add_parts(one.output, "");
     has_several_fields = has_several_fields || fields.content.size() + fields.metadata > 1;
     const auto [content, is_new] = contents.emplace(fields.content);
     if (!is_new && repeated.is_nil()) repeated = is_text ? one.output : *content;

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A request ID does not make an invoice number unique.
 require python3
-run=(faultrig run ./target.toml --faults none --duration 2s --rate 100 --seed 1)
+run=(faultrig run ./target.toml --faults none --duration 1s --rate 200 --seed 1)
 expect_exit 0 "${run[@]}"
 expect_output 'compared as whole objects'
 expect_exit 0 "${run[@]}" --set 'client.generate=POST /snowflake'
@@ -11,3 +11,8 @@ expect_exit 2 "${run[@]}" --set 'client.generate=POST /measured'
 expect_output 'responses have .*id'
 expect_exit 2 "${run[@]}" --set 'client.generate=POST /text'
 expect_output 'differs from an earlier ID only in a time'
+for form in rows wrapped-rows csv; do
+  expect_exit 2 "${run[@]}" --set "client.generate=POST /$form"
+  expect_output 'client.answer'
+done
+expect_exit 0 "${run[@]}" --set 'client.generate=POST /tuple'
