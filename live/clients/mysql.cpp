@@ -328,9 +328,14 @@ class MysqlSession final : public SqlSession {
     told.results.push_back({begin, told.rows.size()});
   }
 
+  // The library closes the socket only at the next request, and a transaction keeps its locks until
+  // then.
   void close() override {
+    const bool is_open = connection_ != nullptr && !socket_.is_hung_up();
     socket_.hang_up();
     probe_.close();
+    if (is_open && (connection_->server_status & SERVER_STATUS_IN_TRANS) != 0)
+      ::shutdown(::mysql_get_socket(connection_), SHUT_RDWR);
   }
 
   std::string quoted(std::string_view text) override {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <libpq-fe.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <memory>
@@ -50,6 +51,7 @@
 #define PQsocket FAULTRIG_LAZY(pq, PQsocket)
 #define PQsslStruct FAULTRIG_LAZY(pq, PQsslStruct)
 #define PQstatus FAULTRIG_LAZY(pq, PQstatus)
+#define PQtransactionStatus FAULTRIG_LAZY(pq, PQtransactionStatus)
 
 namespace faultrig::live {
 namespace {
@@ -182,7 +184,14 @@ class PostgresSession final : public SqlSession {
     throw_sql_error(meaning, refused, code);
   }
 
-  void close() override { socket_.hang_up(); }
+  // libpq closes the socket only at the next request, and a transaction keeps its locks until then.
+  void close() override {
+    socket_.hang_up();
+    if (connection_ == nullptr) return;
+    const PGTransactionStatusType status = ::PQtransactionStatus(connection_);
+    if (status == PQTRANS_INTRANS || status == PQTRANS_INERROR)
+      ::shutdown(::PQsocket(connection_), SHUT_RDWR);
+  }
 
   std::string quoted(std::string_view text) override {
     char* made = ::PQescapeLiteral(connection_, text.data(), text.size());
