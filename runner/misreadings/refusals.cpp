@@ -438,16 +438,19 @@ std::string explain_by_unusual_empty_reads(const InvalidRun& run) {
          "server send status 503";
 }
 
-// A lock may respond with its holder, and a compare-and-set with the value that it has found.
+// A lock may respond with its holder, a compare-and-set with the value that it has found, and a
+// fenced write with the current token or value.
 std::string explain_by_current_state(const InvalidRun& run) {
   std::size_t tried = 0;
   for (const auto& [f, responses] : run.responses()) {
-    if (f != "acquire" && f != "cas") continue;
+    const bool is_fenced = f == "write" && run.record().plan.workload == "fencing";
+    if (f != "acquire" && f != "cas" && !is_fenced) continue;
     for (const auto& [path, example] : responses.back().fields) {
-      if (path == run.client().text("acquire_answer", "")) continue;
-      for (std::size_t part = 0; part < (f == "cas" ? 2U : 1U); ++part) {
+      if (f == "acquire" && path == run.client().text("acquire_answer", "")) continue;
+      for (std::size_t part = 0; part < (f == "acquire" ? 1U : 2U); ++part) {
         const ResponseGroup group = not_echoing(path, responses, [&](const SuccessResponse& one) {
           const Value& input = run.operation_of(one).input;
+          if (is_fenced && part == 1) return run.operation_of(one).output;  // the token
           return input.is_list() ? input.as_list().at(part) : input;
         });
         if (group.empty() || tried++ >= max_readings ||

@@ -78,8 +78,8 @@ std::string explain_by_refusals(const InvalidRun& run);
 // Returns advice if the anomaly disappears when responses with an unusual status in their body
 // count as having an unknown outcome, and otherwise "".
 std::string explain_by_error_codes(const InvalidRun& run);
-// Returns advice if the anomaly disappears when an acquire or a cas counts as failed wherever a
-// field of its response differs from the request, and otherwise "".
+// Returns advice if the anomaly disappears when an acquire, a cas or a fenced write counts as
+// failed wherever a field of its response differs from the request, and otherwise "".
 std::string explain_by_current_state(const InvalidRun& run);
 // Returns advice if the anomaly disappears without the empty reads whose responses have words that
 // those of ordinary reads lack, and otherwise "".
@@ -221,6 +221,9 @@ std::string explain_by_unseen_updates(const InvalidRun& run);
 // Returns advice if two fields of a request are each named after the other's placeholder, or a
 // lock's two paths disagree about their order, and otherwise "".
 std::string explain_by_swapped_placeholders(const InvalidRun& run);
+// Returns advice if responses have a field for the owner or the token that is never set, while the
+// request sends it under another name, and otherwise "".
+std::string explain_by_unset_field(const InvalidRun& run);
 // Returns advice if an SQL request has a BEGIN without a COMMIT, and otherwise "".
 std::string explain_by_open_transaction(const InvalidRun& run);
 // Returns advice if the idempotency header of a request for a key lacks {key}, and otherwise "".

@@ -47,6 +47,33 @@ std::map<std::string, std::string> placeholders_by_name(std::string_view request
   return found;
 }
 
+// Returns "" if the request does not send this placeholder under a name.
+std::string name_of_placeholder(const InvalidRun& run, const std::string& f,
+                                const std::string& placeholder) {
+  for (const auto& [name, sent] : placeholders_by_name(run.client().text(f, ""))) {
+    if (sent == placeholder) return name;
+  }
+  return "";
+}
+
+// The fields that many responses have, but always as null, 0 or empty text.
+std::vector<std::string> unset_fields(const std::vector<SuccessResponse>& responses) {
+  constexpr int min_responses = 10;
+  std::map<std::string, int> counts;
+  std::set<std::string> with_value;
+  for (const SuccessResponse& response : responses) {
+    for (const auto& [path, value] : response.fields) {
+      ++counts[path];
+      if (!value.is_nil() && value != Value(0) && value != Value("")) with_value.insert(path);
+    }
+  }
+  std::vector<std::string> paths;
+  for (const auto& [path, count] : counts) {
+    if (count >= min_responses && !with_value.contains(path)) paths.push_back(path);
+  }
+  return paths;
+}
+
 // The names in the path and query of a request. Those of methods, such as /get and /set, differ on
 // purpose.
 std::set<std::string> names_in_target(const InvalidRun& run, const std::string& f) {
@@ -126,6 +153,32 @@ std::string explain_by_swapped_placeholders(const InvalidRun& run) {
       if (name == placeholder || other == placeholders.end() || other->second != name) continue;
       return fmt::format("`client.{0}` sends {{{2}}} as `{1}`, and {{{1}}} as `{2}`; swap them", f,
                          shown(name), shown(placeholder));
+    }
+  }
+  return "";
+}
+
+std::string explain_by_unset_field(const InvalidRun& run) {
+  const std::string& workload = run.record().plan.workload;
+  if (workload != "lock" && workload != "fencing") return "";
+  const std::string f = workload == "lock" ? "acquire" : "write";
+  const std::string placeholder = workload == "lock" ? "owner" : "token";
+  const std::string sent_as = name_of_placeholder(run, f, placeholder);
+  if (sent_as.empty()) return "";
+  const std::string released_as = name_of_placeholder(run, "release", placeholder);
+  for (const std::string& kind : {f, std::string("read")}) {
+    if (!run.responses().contains(kind)) continue;
+    for (const std::string& path : unset_fields(run.responses().at(kind))) {
+      const std::string name = path.substr(path.rfind('.') + 1);
+      if (name == sent_as ||
+          (name != released_as && !strings::contains(strings::lower_case(name), placeholder))) {
+        continue;
+      }
+      return fmt::format(
+          "`client.{}` sends {{{}}} as `{}`, but `{}` in the responses to `{}` was never set; "
+          "check "
+          "the name of that field",
+          f, placeholder, shown(sent_as), shown(path), kind);
     }
   }
   return "";

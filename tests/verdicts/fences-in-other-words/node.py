@@ -36,6 +36,10 @@ def route(method, path, body):
             seen[path] = token
         if is_current or mode == "leaks":
             values[path] = body["value"]
+        if mode == "current":
+            return 200, {"token": seen[path]}
+        if mode == "echoes" and is_current:
+            return 200, {"token": body.get("token")}
         if mode == "rows":
             return 200, {"updated": int(is_current)}
         return (200, {}) if is_current else (409, "stale token")
