@@ -33,6 +33,8 @@ constexpr Duration max_timeout = milliseconds(20'000);
 constexpr Duration max_wait_for_updates = milliseconds(5'000);  // while reads succeed
 // A longer wait for the first response is a slow start, which each restart may bring again.
 constexpr Duration max_first_latency = milliseconds(1'000);
+constexpr Duration max_brief_outage = milliseconds(700);
+constexpr std::int64_t max_outages_per_fault = 6;
 constexpr std::int64_t min_updates_before_faults = 5, min_updates_since_first_fault = 20;
 
 }  // namespace
@@ -88,6 +90,9 @@ bool ServiceSoFar::can_bear_a_fault(Time now) const {
   const Duration silence = now - *last_;
   if (silence > max_normal_silence_) return silence > max_timeout;
   if (outages_ == 0) return true;
+  // A system that often stalls briefly by itself would never catch up.
+  if (outages_ > max_outages_per_fault * faults_ && silent_ / outages_ < max_brief_outage)
+    return true;
   return served_ >= (silent_ + silent_ / outages_) * 5 / 4;
 }
 

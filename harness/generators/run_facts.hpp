@@ -36,7 +36,10 @@ class ServiceSoFar {
   // success.
   void note_failure() { is_failing_ = true; }
   // Records that a fault was injected. Only silences after the first fault can be outages.
-  void disturb() { is_disturbed_ = true; }
+  void disturb() {
+    is_disturbed_ = true;
+    ++faults_;
+  }
   // Returns whether the system has been available for long enough that the next fault may start. It
   // also returns true after a very long outage, so that the schedule does not wait forever.
   bool can_bear_a_fault(Time now) const;
@@ -59,6 +62,7 @@ class ServiceSoFar {
   Duration served_{}, silent_{};  // total uptime, and the total length of finished outages
   // The number of outages, and of successful updates before and since the first fault.
   std::int64_t outages_ = 0, before_faults_ = 0, since_first_fault_ = 0;
+  std::int64_t faults_ = 0;
 };
 
 // Information about the run that generators use to time faults and final reads.

@@ -27,6 +27,21 @@ TEST(ServiceSoFar, WhoIsSilentCannotUntilPatienceIsOver) {
   EXPECT_TRUE(service.can_bear_a_fault(seconds(22)));
 }
 
+TEST(ServiceSoFar, ManyBriefStallsDoNotHoldBackFaults) {
+  for (const int stall_ms : {400, 3'000}) {
+    ServiceSoFar service(milliseconds(10));
+    Time now{};
+    service.begin(now);
+    service.note(now += milliseconds(10));
+    service.disturb();
+    for (int i = 0; i < 10; ++i) {
+      service.note(now += milliseconds(stall_ms));
+      service.note(now += milliseconds(50));
+    }
+    EXPECT_EQ(service.can_bear_a_fault(now), stall_ms == 400);
+  }
+}
+
 TEST(ServiceSoFar, AnOutageIsMadeUpForBeforeTheNext) {
   ServiceSoFar service(milliseconds(10));
   service.begin({});
@@ -86,6 +101,7 @@ TEST(ServiceSoFar, HalfOfTheTimeIsServed) {
       }
       if (now < seconds(1) || !service.can_bear_a_fault(now) || now < down_until) continue;
       down_until = now + milliseconds(random.between(usual / 2, usual * 3 / 2));
+      service.disturb();
       ++strikes;
     }
     EXPECT_GE(served, seconds(58)) << "seed " << seed << ", usual outage " << usual << " ms";
