@@ -152,6 +152,9 @@ std::string explain_by_failure_to_connect(const JudgedRun& run, const TargetMani
         strings::contains_any(
             text, {"name resolution", "name or service not known", "no such host", "enotfound",
                    "eai_again", "unknownhost", "nxdomain", "network is unreachable"}) ||
+        strings::contains_any(text, {"parse url", "invalid url", "unknown url type", "no protocol:",
+                                     "protocol scheme", "no connection adapters", "no scheme",
+                                     "first path segment in url", "relative url without"}) ||
         (strings::contains(text, "send") &&
          strings::contains_any(text, {"invalid argument", "einval"}));
     // Nodes that do talk may fail to reach something else, such as a server for updates.

@@ -11,6 +11,8 @@ def route(method, _, item):
         items.append(item)
         if peer == "node2":
             print(f"cannot reach {peer}: Name or service not known", flush=True)
+        if peer == "n2:8080":
+            print(f"sync failed: Failed to parse URL from {peer}/sync", flush=True)
         if peer == "n1":
             print("the primary replied: -NOAUTH Authentication required", flush=True)
     return 200, list(items)

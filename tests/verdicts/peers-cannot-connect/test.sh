@@ -9,6 +9,9 @@ expect_output 'logged: the primary replied: -NOAUTH'
 sed -i 's/"n1"/"node2"/' target.toml
 expect_exit 2 "${run[@]}"
 expect_output 'logged: cannot reach node2'
-sed -i 's/"node2"/"localhost:8080"/' target.toml
+sed -i 's/"node2"/"n2:8080"/' target.toml
+expect_exit 2 "${run[@]}"
+expect_output 'logged: sync failed: Failed to parse URL'
+sed -i 's/"n2:8080"/"localhost:8080"/' target.toml
 expect_exit 2 "${run[@]}"
 expect_output 'their own port on localhost'
