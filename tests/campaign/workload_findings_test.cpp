@@ -119,6 +119,11 @@ TEST(Promises, what_is_judged_and_not_promised_is_said_in_the_record) {
             "causal-convergence, convergent, unique-ids");
   EXPECT_EQ(warnings("dynamo", "set", "[workload]\npromise = \"linearizable\"\n").size(), 1u);
 
+  TargetManifest broker = tested_manifest("causal_kv");
+  broker.promises = {"redelivery"};
+  const RunPlan queued = hunt_plan({"causal_kv", "queue", "", "", ""});
+  EXPECT_EQ(promise_warnings(queued, make_workload(queued), broker), std::vector<std::string>{});
+
   TargetManifest silent = tested_manifest("causal_kv");
   silent.promises.clear();
   RunPlan plan = hunt_plan({"causal_kv", "queue", "", "", ""});
