@@ -26,7 +26,7 @@ struct RequestFate {
   std::vector<const Operation*> attempts;
   const Operation* acknowledged = nullptr;  // the first such attempt
   const Operation* first_read = nullptr;    // that shows it
-  const Operation* double_read = nullptr;   // the first that shows it twice
+  const Operation* double_read = nullptr;   // the first to end that shows it twice
   const Operation* last_read = nullptr;     // that shows it
 
   // With the attempts that the read may have seen.
@@ -69,7 +69,9 @@ RequestFates fates_of_requests(const History& history) {
         continue;
       }
       if (request.first_read == nullptr) request.first_read = &read;
-      if (request.last_read == &read && request.double_read == nullptr) request.double_read = &read;
+      const bool is_earliest =
+          request.double_read == nullptr || read.completed_at < request.double_read->completed_at;
+      if (request.last_read == &read && is_earliest) request.double_read = &read;
       request.last_read = &read;
     }
   }

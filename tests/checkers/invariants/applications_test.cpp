@@ -49,6 +49,24 @@ TEST(ExactlyOnce, counts_the_effects_of_retried_requests) {
   EXPECT_EQ(verdict(false, 6, Value::list({"order-1"})), "unknown");
 }
 
+TEST(ExactlyOnce, cites_the_read_that_returned_a_duplicate_first) {
+  HistoryBuilder history;
+  std::int64_t index = 0;
+  const auto add = [&](std::int64_t process, EventType type, const char* f, const Value& value) {
+    history.add({index, std::chrono::seconds(index), process, type, f, {}, value, {}, "api"}, 1);
+    ++index;
+  };
+  add(0, EventType::invoke, "add", 1);
+  add(0, EventType::ok, "add", 1);
+  add(1, EventType::invoke, "read", {});
+  add(2, EventType::invoke, "read", {});
+  add(2, EventType::ok, "read", Value::list({1, 1}));
+  add(1, EventType::ok, "read", Value::list({1, 1}));
+  const Verdict verdict = make_exactly_once_checker({})->check(history.finish(), {});
+  const auto& findings = std::get<BrokenProperties>(verdict.evidence).findings;
+  EXPECT_EQ(findings.front().operations.back().process, 2);
+}
+
 // Each read shows the elements from `first` to `last`, once that many have been acknowledged.
 std::string verdict_of_windows(const std::vector<std::pair<int, int>>& reads) {
   std::vector<ApplicationStep> steps;
