@@ -24,6 +24,7 @@
 #include "harness/backend_traits.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/run/remaining_rows.hpp"
 #include "harness/run/service.hpp"
@@ -220,6 +221,7 @@ class Tryout final : public RunObserver {
     if (steps_.empty() && clients_->on_http) parts.main = std::make_unique<OneAtATime>(parts.main);
     parts.final = nullptr;
     setup_ = parts.setup;
+    folder_ = parts.folder;
     return {.on_event = true, .has_seen_enough = true};
   }
   Stop has_seen_enough() override {
@@ -288,6 +290,10 @@ class Tryout final : public RunObserver {
             "serves requests. Otherwise, check how the\nnodes find each other.\n",
             visible_line(listed(silent_)));
       }
+      for (const std::string& warning : record.warnings) {
+        if (warning.starts_with("invariant `"))
+          fmt::print("Warning: {}.\n", visible_line(clients_->secrets.masked(warning)));
+      }
       fmt::print("{}", clients_->secrets.masked(role_advice(manifest_, record.folder)));
       fmt::print("Now test the system under faults:\n  {}\n", next_command);
       return ExitCode::valid;
@@ -335,9 +341,21 @@ class Tryout final : public RunObserver {
     if (has_timed_out_) return;
     fmt::print(
         "No read has shown any work yet. Check `client.read` and the worker's log.\n"
-        "Waiting for up to {} s in all, in case the worker runs on a schedule.\n\n",
-        try_worker_timeout.count());
+        "{}Waiting for up to {} s in all, in case the worker runs on a schedule.\n\n",
+        errors_of_workers(), try_worker_timeout.count());
     std::fflush(stdout);
+  }
+
+  std::string errors_of_workers() const {
+    std::string text;
+    for (const Service& service : manifest_.services) {
+      if (folder_ == nullptr || !is_background_worker(manifest_, service)) continue;
+      const NodeName node = replica_names(service).front();
+      const std::string logged = last_logged_error(folder_->path(), node);
+      if (!logged.empty())
+        text += fmt::format("{} logged: {}\n", node, clients_->secrets.masked(logged));
+    }
+    return text;
   }
 
   void on_event(const Event& event) override {
@@ -507,6 +525,7 @@ class Tryout final : public RunObserver {
   std::optional<CountComparison> counts_;
   Value last_id_;
   const SetupCheck* setup_ = nullptr;  // valid while the run lasts; may be null
+  const RunFolder* folder_ = nullptr;
   std::set<std::pair<std::string, std::string>> printed_outcomes_;
   int first_worker_ = 0;
   Time moved_{};  // to that worker

@@ -178,6 +178,14 @@ class SqlInvariantWatch final : public RunObserver {
             fmt::join(query.empty_tables, "` and `"),
             has_worker_ ? "; if a worker should write them, read its log" : ""));
       }
+      if (query.invariant.is_eventual && !query.initial_rows.empty() && !query.violation &&
+          !query.has_held_at_end) {
+        record.warnings.push_back(fmt::format(
+            "invariant `{}` returned {} before the first request; unless the application clears "
+            "that backlog, check the query",
+            query.invariant.name,
+            offending_rows({query.initial_rows.begin(), query.initial_rows.end()})));
+      }
       if (query.has_held_at_end && query.aging.has_unknown_limit()) {
         record.warnings.push_back(fmt::format(
             "invariant `{}` depends on the current time, and was checked for {} s after the final "

@@ -17,6 +17,7 @@ def route(method, path, job):
 
 if sys.argv[1] == "api":
     serve(route)
+print("ERROR no module named metrics", flush=True)
 while True:
     time.sleep(60)
     call(sys.argv[2], "POST", "/work")
