@@ -3,17 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <ranges>
 #include <set>
 #include <string>
 #include <variant>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/remaining_rows.hpp"
+#include "live/clients/sql_parameters.hpp"
 
 namespace faultrig {
 namespace {
@@ -69,22 +72,49 @@ std::size_t acknowledged_updates(const JudgedRun& run) {
   return elements.size() + others;
 }
 
-// A query with GROUP BY or HAVING may return the whole backlog as one row that begins or ends with
-// its count.
+// Returns the index of the first column that is a count, in a query with GROUP BY or HAVING.
+std::optional<std::size_t> count_column(const std::string& sql) {
+  if (live::find_keyword(sql, "group") == sql.npos && live::find_keyword(sql, "having") == sql.npos)
+    return std::nullopt;
+  std::size_t column = 0;
+  int depth = 0;
+  std::string previous;
+  for (const std::string_view token : live::sql_tokens(sql, live::SqlDialect::postgres)) {
+    if (token == " ") continue;
+    if (depth == 0 && token == "(" && previous == "count") return column;
+    if (depth == 0 && token == "from") break;
+    if (depth == 0 && token == ",") ++column;
+    if (depth == 0 && token == "select") column = 0;  // after common table expressions
+    depth += token == "(" ? 1 : token == ")" ? -1 : 0;
+    previous = token;
+  }
+  return std::nullopt;
+}
+
+// A query that groups its rows returns the size of the backlog as the sum of a column. Where the
+// record has only some of the rows, the others are taken to be like them.
 std::size_t backlog_of(const BrokenInvariant& broken, const TargetManifest& manifest) {
-  static const LogExpression counts(
-      R"(count\([^)]*\)(\s+as\s+\w+)?\s+from\b.*\b(group by|having)\b)");
-  static const LogExpression counts_first(R"(^\s*select\s+count\(.*\b(group by|having)\b)");
-  static const LogExpression first_number(R"(\(\[(\d+))"), last_number(R"((\d+)\]\)$)");
   const auto invariant =
       std::ranges::find(manifest.invariants, broken.property, &SqlInvariant::name);
   const std::size_t rows = remaining_rows(broken);
-  if (rows != 1 || invariant == manifest.invariants.end()) return rows;
-  const std::string sql = strings::replace_all(strings::lower_case(invariant->sql), "\n", " ");
-  const bool is_first = counts_first.matches_line(sql);
-  if (!is_first && !counts.matches_line(sql)) return rows;
-  const LogExpression& count = is_first ? first_number : last_number;
-  return static_cast<std::size_t>(count.number_in(broken.what, 1).value_or(1));
+  if (rows == 0 || invariant == manifest.invariants.end()) return rows;
+  const std::optional<std::size_t> column = count_column(strings::lower_case(invariant->sql));
+  const std::size_t begin = broken.what.find("(["), end = broken.what.rfind(']');
+  if (!column || begin == std::string::npos || end == std::string::npos || end < begin) return rows;
+  try {
+    const Value shown = parse_json("[" + broken.what.substr(begin + 1, end - begin) + "]");
+    std::size_t sum = 0, largest = 0;
+    for (const Value& row : shown.as_list()) {
+      if (!row.is_list() || *column >= row.as_list().size()) return rows;
+      const Value& count = row.as_list()[*column];
+      if (!count.is_integer() || count.as_integer() < 0) return rows;
+      sum += static_cast<std::size_t>(count.as_integer());
+      largest = std::max(largest, static_cast<std::size_t>(count.as_integer()));
+    }
+    return std::max(rows, sum + (rows - std::min(rows, shown.as_list().size())) * largest);
+  } catch (const JsonError&) {
+    return rows;  // a row was too long to be kept whole
+  }
 }
 
 // Whether an eventual invariant has kept all its rows, at least as many as there were updates, and
@@ -137,9 +167,17 @@ bool reports_connection(const std::string& line) {
          !strings::contains_any(text, {"not ", "n't ", "error", "fail", "false"});
 }
 
+// A job may fail to authenticate something else, such as a customer's card.
+bool may_be_about_job(const std::string& line) {
+  const std::string text = strings::lower_case(line);
+  return strings::contains(text, "authentication failed") &&
+         !strings::contains_any(text, {"password", "for user", "login", "sasl", "scram", "mongo"});
+}
+
 // Returns what a worker still logs at the end if it has a wrong login, database or address, which
 // no fault changes. Otherwise returns an empty string.
-std::string rejected_settings(const RunRecord& record, const TargetManifest& manifest) {
+std::string rejected_settings(const RunRecord& record, const TargetManifest& manifest,
+                              bool was_work_seen) {
   constexpr int last_messages = 3;
   static const LogExpression rejection(
       R"((database|role) \\?"[^"]+" does not exist|Unknown database '|)"
@@ -152,6 +190,7 @@ std::string rejected_settings(const RunRecord& record, const TargetManifest& man
     for (const std::string& line : node.log_tail | std::views::reverse) {
       if (line.empty() || line.starts_with(' ') || line.starts_with('\t')) continue;  // a stack
       if (lines_left-- == 0 || reports_connection(line)) break;
+      if (was_work_seen && may_be_about_job(line)) continue;
       if (!rejection.matches_line(line) && !reports_rejected_login(line) &&
           !reports_default_address(line) && !reports_wrong_port(line, record, manifest))
         continue;
@@ -183,7 +222,9 @@ bool may_only_lack_work(const JudgedRun& run) {
 }
 
 void doubt_idle_workers(JudgedRun& run, const TargetManifest& manifest) {
-  if (const std::string why = rejected_settings(run.record, manifest);
+  const bool was_work_seen =
+      run.record.broken_invariants.empty() && !shows_no_update(run, manifest);
+  if (const std::string why = rejected_settings(run.record, manifest, was_work_seen);
       !why.empty() && may_only_lack_work(run)) {
     return downgrade_anomalies(why, run.judgement, UnknownCause::undecided);
   }

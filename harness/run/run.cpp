@@ -972,9 +972,9 @@ class RunInProgress {
 
   void stop_nodes() {
     if (parts_.supervisor != nullptr) attempt([&] { parts_.supervisor->begin_shutdown(); });
-    for (const NodeName& node : parts_.cluster.nodes()) {
-      attempt([&] { parts_.cluster.release(node); });
-    }
+    const std::vector<NodeName> order =
+        parts_.supervisor != nullptr ? parts_.supervisor->shutdown_order() : parts_.cluster.nodes();
+    for (const NodeName& node : order) attempt([&] { parts_.cluster.release(node); });
   }
 
   const RunPlan& plan_;

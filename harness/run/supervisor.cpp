@@ -323,6 +323,17 @@ void Supervisor::begin_shutdown() {
   is_shutting_down_ = true;
 }
 
+std::vector<NodeName> Supervisor::shutdown_order() const {
+  std::vector<NodeName> order;
+  for (const int turn : {0, 1, 2}) {
+    for (const Node& node : nodes_) {
+      const int own_turn = node.works_in_background ? 0 : node.has_dependencies ? 1 : 2;
+      if (own_turn == turn) order.push_back(node.name);
+    }
+  }
+  return order;
+}
+
 void Supervisor::poll() {
   if (!startup_time_) return;
   for (Node& node : nodes_) {

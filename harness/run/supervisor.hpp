@@ -87,6 +87,9 @@ class Supervisor final : public ForwardingCluster,
   // Stops reporting findings, because the nodes are about to be stopped one by one. Throws
   // EnvironmentError if the backend does.
   void begin_shutdown();
+  // Returns the nodes with workers first and databases last, so that no log ends with errors that
+  // only the shutdown has caused.
+  std::vector<NodeName> shutdown_order() const;
   // Returns whether a node is waiting to be restarted, or has not yet run for longer than it did in
   // its last failed start. Processes that began after `started_by` do not count.
   bool is_restarting(Time started_by = Time::max()) const;

@@ -35,4 +35,6 @@ while True:
         print("cannot reach the queue", flush=True)
     if mode.startswith("loses-at-"):
         print("connect ECONNREFUSED 127.0.0.1:" + mode.split("-")[2], flush=True)
+    if mode == "loses-a-card":
+        print("upsell skipped: card authentication failed", flush=True)
     time.sleep(0.1)

@@ -20,6 +20,9 @@ run 1 3s "${counter[@]}" --set target.mode=loses
 run 2 3s --set target.mode=loses-at-5432
 expect_output 'worker cannot use a service that it needs'
 run 1 3s --set target.mode=loses-at-4317
+run 1 3s --set target.mode=loses-a-card
+# The worker is stopped before what it depends on, so its log has no errors from the shutdown.
+tail -n 1 runs/latest/nodes/worker/log.txt | grep -q 'card authentication' || fail 'the API was stopped first'
 # "duplicate": false does not turn a failure into a success.
 run 0 3s --set target.mode=busy
 run 0 3s --set 'client.read=GET /rows' --set 'client.answer=*.n'

@@ -34,6 +34,10 @@ run 1
 expect_output 'the query selects correct ones too'
 
 sed -i '/^once = /d' target.toml
+echo 'seeded = { sql = "SELECT generate_series(1, 7)", eventually = true }' >>target.toml
+expect_exit 0 faultrig try ./target.toml
+expect_output 'Warning: invariant .seeded. returned 7 rows .* before the first request'
+sed -i '/^seeded = /d' target.toml
 echo 'drains = { sql = "SELECT n FROM jobs", eventually = true }' >>target.toml
 run 2 --settle 1s --set 'client.read=db: SELECT n FROM jobs WHERE false'
 expect_output 'no work was seen either'
@@ -43,7 +47,8 @@ expect_output 'row was seen to leave an eventual invariant, so worker may never 
 sed -i.plain '/^drains/s/SELECT n FROM jobs/SELECT n > 0, count(*) FROM jobs GROUP BY 1/' target.toml
 run 2 --settle 1s
 expect_output 'row was seen to leave an eventual invariant'
-for query in 'count(*) FROM jobs HAVING count(*) > 0' 'n FROM jobs LIMIT 3 -- a sample'; do
+for query in 'count(*) FROM jobs HAVING count(*) > 0' 'n FROM jobs LIMIT 3 -- a sample' \
+  'mod(n, 3), count(*), min(n) FROM jobs GROUP BY 1'; do
   sed "/^drains/s/n FROM jobs/$query/" target.toml.plain >target.toml
   run 2 --settle 1s
   expect_output 'row was seen to leave an eventual invariant'
