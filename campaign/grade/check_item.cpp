@@ -54,6 +54,12 @@ bool ended_unseen(const SeedResult& look) {
   return look.failure == node_ended && !look.ends.causes.contains(EndCause::differing_answers);
 }
 
+std::string failure_in_words(const SeedResult& result) {
+  return result.failure == node_ended && !ended_unseen(result)
+             ? "two processes answered the same inputs differently"
+             : result.failure;
+}
+
 bool is_about_processes(const std::string& finding) {
   return finding == node_ended || finding == too_slow || finding == forks_endlessly;
 }
@@ -135,6 +141,10 @@ class OneItem {
   }
   void repeat_with(std::uint64_t seed) {
     grade_.repeat_with = fmt::format("--item {} --seed {}", item_.id, seed);
+  }
+  // For a failure that one seed does not repeat.
+  void repeat_with_several_seeds() {
+    grade_.repeat_with = fmt::format("--item {} --seeds 1..20", item_.id);
   }
   bool is_waiting() const { return grade_.status == ItemStatus::waiting; }
   bool is_open() const { return is_waiting() && !is_out_of_time_; }
@@ -345,7 +355,8 @@ class OneItem {
                        "The program depends on something other than its inputs: a real clock, "
                        "random numbers,\n"
                        "threads, global variables, or the order of a hash table.\n",
-                       first.failure));
+                       failure_in_words(first)));
+      repeat_with_several_seeds();
     }
   }
 
@@ -365,8 +376,8 @@ class OneItem {
                      "all state inside\n"
                      "the node or on its disk. Real clocks, random numbers and threads can have "
                      "the same effect.\n",
-                     result.failure));
-    grade_.repeat_with = fmt::format("--item {} --seeds 1..20", item_.id);
+                     failure_in_words(result)));
+    repeat_with_several_seeds();
   }
 
   void confirm_outside(const SeedResult& first) {
@@ -633,6 +644,12 @@ class OneItem {
     grade_.reason = fmt::format("no failure in {}: the failure rate is below {:.2g} %{}",
                                 counted(telling, "seed"), failure_rate(0, telling).high * 100,
                                 item_.guarantee == Guarantee::efficient ? figures_ : "");
+    if (ended_ > 0) {
+      const std::string exits = fmt::format("a node exited unexpectedly in {}, first with seed {}",
+                                            counted(ended_, "inconclusive run"), *first_end_);
+      grade_.reason += "; but " + exits;
+      grade_.for_staff.push_back(exits);
+    }
     if (grade_.seeds < asked_for && is_out_of_time_) {
       grade_.for_staff.push_back(
           fmt::format("time ran out after {} of {} seeds", grade_.seeds, asked_for));
