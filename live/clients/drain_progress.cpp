@@ -76,6 +76,19 @@ SelectSource source_of_select(SqlTokens tokens) {
   return select;
 }
 
+// A stuck job's retries and times change without any progress. A table's name or a status in quotes
+// is no such column.
+bool names_retries_or_time(const std::string& sql, const std::vector<std::string>& tables) {
+  static const LogExpression not_progress(
+      R"(attempt|retry|retrie[sd]|(^|_|num|max)tries|fail|^now$|current_|localtime)");
+  const auto is_such_name = [&](std::string_view token) {
+    if (token.starts_with('\'')) return token == "'now'";
+    const std::string name(strings::trim(token, "\"`"));
+    return std::ranges::count(tables, name) == 0 && not_progress.matches_line(name);
+  };
+  return std::ranges::any_of(sql_tokens(sql, SqlDialect::postgres), is_such_name);
+}
+
 }  // namespace
 
 bool DrainProgress::has_advanced(const Value::List& rows) {
@@ -163,14 +176,12 @@ std::string watched_columns_query(const std::string& sql) {
       R"(\w\.\w+\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\.\w)");
   static const LogExpression two_columns(
       R"(\w\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\s*($|[;)]|\s(and|or|order|group|limit)\b))");
-  // A stuck job's retries and times change without any progress.
-  static const LogExpression not_progress(R"(attempt|retr|tries|fail|\bnow\b|current_|localtime)");
   const std::string text = strings::lower_case(sql);
-  const bool may_mislead = not_progress.matches_line(text);
-  const bool has_position =
-      position.matches_line(text) || (!may_mislead && two_columns.matches_line(text));
   std::vector<std::string> tables;
   for (const std::string& table : watched_tables(sql)) tables.push_back(bare_name(table));
+  const bool may_mislead = names_retries_or_time(text, tables);
+  const bool has_position =
+      position.matches_line(text) || (!may_mislead && two_columns.matches_line(text));
   if (summarizes_rows(sql) && !may_mislead) {
     return fmt::format(
         "SELECT table_name, column_name, 'any' FROM information_schema.columns WHERE "

@@ -46,6 +46,12 @@ TEST(DrainProgress, a_position_that_catches_up_is_watched) {
     EXPECT_NE(watched_columns_query(sql), "") << sql;
   }
   EXPECT_EQ(watched_columns_query("SELECT id FROM jobs WHERE attempts < max_attempts"), "");
+  EXPECT_EQ(watched_columns_query("SELECT id FROM jobs WHERE tries < allowed"), "");
+  for (const std::string table : {"entries", "failed_orders"}) {
+    EXPECT_NE(watched_columns_query("SELECT country FROM " + table +
+                                    " GROUP BY country HAVING bool_or(state <> 'failed')"),
+              "");
+  }
   EXPECT_EQ(watched_columns_query("SELECT id FROM jobs WHERE due < current_timestamp"), "");
   const std::string by_time = "SELECT name FROM p WHERE upto < (SELECT max(created) FROM jobs)";
   EXPECT_NE(watched_columns_query(by_time).find("'datetime'"), std::string::npos);
