@@ -14,7 +14,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::string_view digits = "0123456789", separators = " \t\r\n,;|";
+constexpr std::string_view digits = "0123456789", separators = " \t\r\n,;|<>&=";
 
 bool is_metadata_name(const std::string& field) {
   const std::string name = strings::lower_case(field);
@@ -66,11 +66,21 @@ bool may_hold_whole_id(const Value::Field& field) {
          strings::contains(strings::lower_case(field.first), "account");
 }
 
+// As in "ids.2".
+bool is_in_batch(const std::string& path) {
+  const std::string_view list = strings::trim_end(path, digits);
+  return list == "ids." || list.ends_with(".ids.");
+}
+
 // The words of a text, as the fields of an object. A time of day or a fraction is no part of an ID.
 IdFields fields_of_text(const std::string& text) {
   IdFields fields;
+  std::string previous;
   for (const std::string_view word : strings::words(text, separators)) {
-    if (looks_like_time(word)) {
+    const bool follows_name = is_metadata_name(std::exchange(previous, word));
+    constexpr std::size_t digits_of_epoch = 10;
+    if (looks_like_time(word) || (follows_name && word.size() >= digits_of_epoch &&
+                                  word.find_first_not_of(digits) == word.npos)) {
       ++fields.metadata;
     } else if (word.find_first_of(digits) != word.npos) {
       fields.content.emplace_back(std::to_string(fields.content.size() + 1), std::string(word));
@@ -85,8 +95,8 @@ void doubt_composite_ids(JudgedRun& run) {
   constexpr std::size_t min_distinct = 10;  // with fewer, the ID is probably among the metadata
   const auto verdict = std::ranges::find(run.judgement.verdicts, "unique-ids", &Verdict::checker);
   if (verdict == run.judgement.verdicts.end()) return;
-  std::set<Value> contents, whole_ids;
-  Value repeated;
+  std::set<Value> contents, whole_ids, batched;
+  Value repeated, twice_batched;
   bool has_several_fields = false;
   for (const Operation& one : run.history.operations()) {
     const bool is_text =
@@ -95,9 +105,13 @@ void doubt_composite_ids(JudgedRun& run) {
     if (!one.output.is_map() && !one.output.is_list() && !is_text) continue;
     IdFields fields = is_text ? fields_of_text(one.output.as_string()) : IdFields();
     if (!is_text) fields.add_parts(one.output, "");
+    for (const auto& [path, id] : fields.content) {
+      if (is_in_batch(path) && !batched.insert(id).second) twice_batched = id;
+    }
     has_several_fields = has_several_fields || fields.content.size() + fields.metadata > 1;
     const auto [content, is_new] = contents.emplace(fields.content);
-    if (!is_new && repeated.is_nil()) repeated = is_text ? one.output : *content;
+    if (!is_new && repeated.is_nil() && (!is_text || fields.metadata > 0))
+      repeated = is_text ? one.output : *content;
     std::erase_if(fields.content, [](const auto& field) { return !may_hold_whole_id(field); });
     whole_ids.emplace(std::move(fields.content));
   }
@@ -113,6 +127,12 @@ void doubt_composite_ids(JudgedRun& run) {
               fmt::format("two responses have {}, and differ only in a field such as a timestamp; "
                           "set `client.answer` to the field that holds the ID",
                           printable(repeated.to_string())));
+    run.judgement.validity = Validity::unknown;
+  } else if (!twice_batched.is_nil()) {
+    add_doubt(*verdict, {UnknownCause::undecided, possible_anomaly},
+              fmt::format("the responses seem to be batches of IDs, and {} is in two of them; ask "
+                          "for one ID at a time, and name it in `client.answer`",
+                          printable(twice_batched.to_string())));
     run.judgement.validity = Validity::unknown;
   } else if (has_several_fields) {
     run.record.warnings.emplace_back(
