@@ -158,10 +158,11 @@ bool has_lasting_effect(const Value& row) {
   const auto is_effect = [](const Value::Field& field) {
     const std::string name = strings::lower_case(field.first);
     if (is_status(field)) {
-      constexpr std::string_view charged[] = {"succeeded", "paid", "charged", "captured"};
+      constexpr std::string_view effects[] = {"succeeded", "paid",    "charged", "captured", "sent",
+                                              "delivered", "shipped", "issued",  "booked"};
       return (strings::contains_any(name, {"payment", "charge"}) && marks_success(field)) ||
              (name == "status" &&
-              strings::is_among(strings::lower_case(field.second.as_string()), charged));
+              strings::is_among(strings::lower_case(field.second.as_string()), effects));
     }
     return strings::contains_any(name, {"applied", "paid", "charged", "captured"}) &&
            !strings::contains(name, "unpaid") && is_true_or_positive(field.second);

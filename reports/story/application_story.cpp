@@ -340,6 +340,10 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
       http_status_in(first.error.value_or("")) / 100 == 3) {
     chapter.likely_cause =
         "If this redirect means success, move its status from `client.refusals` to `client.done`.";
+  } else if (finding.property == "applied-but-rejected" &&
+             http_status_in(first.error.value_or("")) == 0) {
+    chapter.likely_cause =
+        "A rejection promises that nothing happened, so nothing must be committed before it.";
   } else if (finding.property == "applied-but-rejected") {
     chapter.likely_cause =
         "A status such as 400 or 409 promises that nothing happened. If the request may have taken "

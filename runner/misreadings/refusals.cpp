@@ -197,9 +197,9 @@ std::map<std::string, ResponseGroup> groups_by_sign(const std::string& f, const 
 // The fields in which APIs put a code or a message, unless they say that all is well.
 std::string status_in(const SuccessResponse& response) {
   constexpr std::string_view names[] = {
-      "code",   "status", "statuscode", "resultcode",   "errcode", "errorcode",
-      "errno",  "ret",    "retcode",    "rc",           "err",     "error",
-      "errmsg", "msg",    "message",    "errormessage", "reason",  "detail"};
+      "code",    "status",       "statuscode", "resultcode", "errcode",   "errorcode", "errno",
+      "ret",     "retcode",      "rc",         "err",        "error",     "errmsg",    "msg",
+      "message", "errormessage", "reason",     "detail",     "retryafter"};
   const bool is_error_page =
       response.fields.empty() &&
       strings::contains_any(strings::lower_case(response.text),
@@ -320,6 +320,23 @@ std::optional<std::set<std::string>> usual_marks_of_reads(const InvalidRun& run,
   return usual;
 }
 
+// An API that declines one kind of update with status 200 is likely to do so for the others too.
+std::string explain_by_all_refusals(const std::map<std::string, ResponseGroup>& by_kind,
+                                    const InvalidRun& run) {
+  ResponseGroup all;
+  std::string examples;
+  for (const auto& [f, group] : by_kind) {
+    all.insert(all.end(), group.begin(), group.end());
+    examples += fmt::format("{}to `{}` like `{}`", examples.empty() ? "" : " and ", f,
+                            shown(group.front()->text + group.front()->result));
+  }
+  if (by_kind.size() < 2 || recheck_with(Outcome::fail, all, run) != Validity::valid) return "";
+  return fmt::format(
+      "there is an anomaly only if responses {} are successes, but they may be refusals; if so, "
+      "have the server decline with status 409, or use a client program",
+      examples);
+}
+
 }  // namespace
 
 // Some responses to one kind of update share a word or a flag that the others lack.
@@ -327,6 +344,7 @@ std::string explain_by_refusals(const InvalidRun& run) {
   const Repeats retries = retries_in(run);
   std::vector<ResponseGroup> groups;
   std::set<ResponseGroup> known;
+  std::map<std::string, ResponseGroup> negatives;  // with a flag that is false, by kind of update
   for (const auto& [f, responses] : run.responses()) {
     if (!is_update_kind(f)) continue;
     const bool has_sign = responses.front().result.empty() && names_sign_of_success(run, f);
@@ -347,6 +365,7 @@ std::string explain_by_refusals(const InvalidRun& run) {
                    (retries.contains(one->index) || !live::has_sign_of_failure(body_of(*one)));
           });
       if (claims_earlier_effect || are_proven_successes(group, run)) continue;
+      if (mark.ends_with(":false") && group.size() > negatives[f].size()) negatives[f] = group;
       if (known.insert(group).second) groups.push_back(std::move(group));
     }
   }
@@ -365,7 +384,7 @@ std::string explain_by_refusals(const InvalidRun& run) {
             : fmt::format("name the field that shows success in `client.{}_answer`", f);
     return fmt::format("{}, but they may be refusals; {}", describe_group(group, run), remedy);
   }
-  return "";
+  return explain_by_all_refusals(negatives, run);
 }
 
 // Unlike a refusal, an error can hit any kind of request, and leaves its outcome unknown.

@@ -90,9 +90,10 @@ bool describes_origin(const std::string& path, const Value& value) {
     return strings::contains_any(strings::lower_case(value.as_string()),
                                  {"retry", "retried", "redeliver", "recover", "requeue"});
   }
-  return strings::is_among(name, origins) || name.starts_with("prev") ||
-         (value.is_number() && name.ends_with("before")) ||
-         (value.is_integer() && strings::contains_any(name, {"attempt", "retr", "tries"})) ||
+  return strings::is_among(name, origins) || name.starts_with("previous") ||
+         name.starts_with("prev_") || (value.is_number() && name.ends_with("before")) ||
+         (value.is_integer() &&
+          (strings::contains_any(name, {"attempt", "retr", "_tries"}) || name == "tries")) ||
          (strings::contains_any(name, {"worker", "host", "instance", "replica", "consumer"}) &&
           !strings::contains_any(name, {"stat", "error"}));
 }
@@ -156,8 +157,15 @@ bool states_success(const RowFields& row) {
 }
 
 // A row that has succeeded is an effect, unless it is of another kind, did nothing or was undone.
-bool may_qualify_success(const std::string& path) {
+bool may_qualify_success(const std::string& path, const Value& value) {
   const std::string name = strings::lower_case(path);
+  const bool names_refund =
+      value.is_string() && strings::contains_any(strings::lower_case(value.as_string()),
+                                                 {"refund", "revers", "chargeback"});
+  if (names_refund || value.kind() == Value::Kind::boolean || name == "object" ||
+      name == "error_code" || name == "errorcode") {
+    return true;
+  }
   if (strings::contains_any(name, {"error", "prev", "last", "before", "job."})) return false;
   return names_code(path) ||
          strings::contains_any(
@@ -172,7 +180,7 @@ void drop_irrelevant_fields(RowFields& row) {
   });
   std::erase_if(row, [&, has_succeeded = states_success(row)](const auto& field) {
     return (is_charge && describes_notification(field.first)) ||
-           (has_succeeded && !may_qualify_success(field.first));
+           (has_succeeded && !may_qualify_success(field.first, field.second));
   });
 }
 

@@ -29,6 +29,8 @@ def route(method, path, body):
             granted[path] += 1
             if mode == "exists" and granted[path] % 2 == 0:
                 return 200, {"success": False, "error": "lock already exists", "token": 1}
+            if mode == "flags" and granted[path] % 3 == 0:
+                return 200, {"locked": False, "token": 0}
             return 200, {"token": granted[path]}
         token = body.get("token", seen[path])
         is_current = token >= seen[path]
@@ -36,6 +38,8 @@ def route(method, path, body):
             seen[path] = token
         if is_current or mode == "leaks":
             values[path] = body["value"]
+        if mode == "flags":
+            return 200, {"accepted": is_current}
         if mode == "current":
             return 200, {"token": seen[path]}
         if mode == "echoes" and is_current:

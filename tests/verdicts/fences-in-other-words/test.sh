@@ -8,6 +8,8 @@ run 0 exists
 run 0 rows --set client.write_answer=updated
 run 2 correct --set 'client.write=PUT /{key} {"token": {value}, "value": {token}}'
 expect_output 'sends .value. as .token., and .token. as .value.; swap them'
+run 2 flags
+expect_output 'may be refusals'
 run 2 current
 expect_output 'field .token. differs from the request'
 misnamed='client.write=PUT /{key} {"fence": {token}, "value": {value}}'

@@ -1,4 +1,5 @@
 """Issues IDs within objects. The path chooses their form."""
+import base64
 import itertools
 import os
 
@@ -18,6 +19,11 @@ def route(_method, path, _body):
         "/rows": [{"id": number % 15, "created_at": number}],
         "/wrapped-rows": {"rows": [[number % 15, f"2027-01-09T12:00:00.{number}"]]},
         "/csv": f"id,created_at\n{number % 15},2027-01-09T12:00:00.{number}\n".encode(),
+        "/xml": f"<id>{number % 15}</id><issued>12:00:00.{number}</issued>".encode(),
+        "/form": f"id={number % 15}&ts={10**12 + number}".encode(),
+        "/batches": {"ids": [2 * number, 2 * number + 1, 2 * number + 2]},
+        "/base64": base64.b64encode(os.urandom(8)).decode(),
+        "/busy": {"id": number + 1} if number % 20 < 19 else {"id": 0, "retry_after": 1},
         "/tuple": ["n1", number // 15, number % 15],
         "/unique": {"data": {"invoiceNumber": number}, "requestId": number},
         "/snowflake": {"node": 1, "time": number // 15, "sequence": number % 15},

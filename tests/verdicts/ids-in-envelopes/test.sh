@@ -11,8 +11,11 @@ expect_exit 2 "${run[@]}" --set 'client.generate=POST /measured'
 expect_output 'responses have .*id'
 expect_exit 2 "${run[@]}" --set 'client.generate=POST /text'
 expect_output 'differs from an earlier ID only in a time'
-for form in rows wrapped-rows csv; do
+for form in rows wrapped-rows csv xml form batches; do
   expect_exit 2 "${run[@]}" --set "client.generate=POST /$form"
   expect_output 'client.answer'
 done
 expect_exit 0 "${run[@]}" --set 'client.generate=POST /tuple'
+expect_exit 0 "${run[@]}" --set 'client.generate=POST /base64'
+expect_exit 2 "${run[@]}" --set 'client.generate=POST /busy' --set client.answer=id
+expect_output 'retry_after.*may be errors'
