@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <ranges>
 #include <set>
@@ -72,6 +73,8 @@ std::size_t acknowledged_updates(const JudgedRun& run) {
   return elements.size() + others;
 }
 
+constexpr std::size_t last_column = SIZE_MAX;
+
 // Returns the index of the first column that is a count, in a query with GROUP BY or HAVING.
 std::optional<std::size_t> count_column(const std::string& sql) {
   if (live::find_keyword(sql, "group") == sql.npos && live::find_keyword(sql, "having") == sql.npos)
@@ -88,7 +91,10 @@ std::optional<std::size_t> count_column(const std::string& sql) {
     depth += token == "(" ? 1 : token == ")" ? -1 : 0;
     previous = token;
   }
-  return std::nullopt;
+  // The last column may pass on the count of a subquery.
+  static const LogExpression inner(R"(count\([^)]*\)(\s+as\s+\w+)?\s+from\b.*\b(group|having)\b)");
+  if (!inner.matches_line(strings::replace_all(sql, "\n", " "))) return std::nullopt;
+  return last_column;
 }
 
 // A query that groups its rows returns the size of the backlog as the sum of a column. Where the
@@ -105,15 +111,19 @@ std::size_t backlog_of(const BrokenInvariant& broken, const TargetManifest& mani
     const Value shown = parse_json("[" + broken.what.substr(begin + 1, end - begin) + "]");
     std::size_t sum = 0, largest = 0;
     for (const Value& row : shown.as_list()) {
-      if (!row.is_list() || *column >= row.as_list().size()) return rows;
-      const Value& count = row.as_list()[*column];
+      if (!row.is_list() || row.as_list().empty()) return rows;
+      const Value& count = row.as_list()[std::min(*column, row.as_list().size() - 1)];
       if (!count.is_integer() || count.as_integer() < 0) return rows;
       sum += static_cast<std::size_t>(count.as_integer());
       largest = std::max(largest, static_cast<std::size_t>(count.as_integer()));
     }
     return std::max(rows, sum + (rows - std::min(rows, shown.as_list().size())) * largest);
   } catch (const JsonError&) {
-    return rows;  // a row was too long to be kept whole
+    if (*column == last_column) return rows;
+    // A long row was cut off, so only the first one is read.
+    const LogExpression count(
+        fmt::format(R"(\(\[(?:[^,]*,){{{}}}(\d+))", std::min(*column, std::size_t{100})));
+    return rows * static_cast<std::size_t>(count.number_in(broken.what, 1).value_or(1));
   }
 }
 

@@ -48,7 +48,8 @@ sed -i.plain '/^drains/s/SELECT n FROM jobs/SELECT n > 0, count(*) FROM jobs GRO
 run 2 --settle 1s
 expect_output 'row was seen to leave an eventual invariant'
 for query in 'count(*) FROM jobs HAVING count(*) > 0' 'n FROM jobs LIMIT 3 -- a sample' \
-  'mod(n, 3), count(*), min(n) FROM jobs GROUP BY 1'; do
+  'mod(n, 3), count(*), min(n) FROM jobs GROUP BY 1' 'count(*), array_agg(n + 1000) FROM jobs HAVING count(*) > 0' \
+  '* FROM (SELECT n > 0, count(*) FROM jobs GROUP BY 1) AS t'; do
   sed "/^drains/s/n FROM jobs/$query/" target.toml.plain >target.toml
   run 2 --settle 1s
   expect_output 'row was seen to leave an eventual invariant'
