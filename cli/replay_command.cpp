@@ -13,6 +13,7 @@
 #include "experiment/simulated_run.hpp"
 #include "harness/run/run_watch.hpp"
 #include "harness/store.hpp"
+#include "live/stepped/program_pool.hpp"
 #include "reports/story/story.hpp"
 #include "runner/machine/machine_replay.hpp"
 #include "runner/run_messages.hpp"
@@ -43,6 +44,7 @@ Repeated repeat(const StoredRun& stored, sim::RunTrace* recording) {
   extras.on_event = [&](const Event& event) {
     repeated.history += line_as_in(stored.folder, event) + "\n";
   };
+  const live::NewProcessScope new_processes;
   repeated.run = simulate(stored.plan, stored.manifest, extras);
   return repeated;
 }

@@ -8,6 +8,7 @@
 #include "experiment/targets.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "live/stepped/program_pool.hpp"
 #include "reports/page/story_card.hpp"
 #include "runner/bundled.hpp"
 #include "runner/captured_messages.hpp"
@@ -31,6 +32,7 @@ std::optional<MessageLog> messages_of(const Report& report, const std::filesyste
       if (target != nullptr) log->topics = target->topics;
       return log;
     }
+    const live::NewProcessScope new_processes;
     return messages_again(read_simulation(plan, find_target(plan.target)), *report.record, *until);
   } catch (const UsageError&) {
     return std::nullopt;  // of a target that is gone, or of a release that knew other options

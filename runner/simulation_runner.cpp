@@ -5,25 +5,33 @@
 #include "harness/errors.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "live/stepped/lingering.hpp"
+#include "live/stepped/program_pool.hpp"
 #include "runner/bundled.hpp"
 #include "runner/hints/hints.hpp"
 #include "runner/memory_limit.hpp"
+#include "runner/process_reuse.hpp"
 #include "runner/resolve/phases.hpp"
 
 namespace faultrig {
 namespace {
 
+bool runs_user_program(const ReadySimulation& simulation) {
+  return !behind_stdio(simulation.manifest.command).empty();
+}
+
 // Only the first node of a user's program is watched for nondeterminism. If the same seed does not
 // lead to the anomaly again, a node may depend on real time or on its own random numbers.
 void doubt_what_does_not_repeat(const ReadySimulation& simulation, JudgedRun& run) {
-  const bool is_stepped = !behind_stdio(simulation.manifest.command).empty();
-  if (!is_stepped || run.judgement.validity != Validity::invalid || !run.record.simulation) return;
+  if (!runs_user_program(simulation) || run.judgement.validity != Validity::invalid ||
+      !run.record.simulation) {
+    return;
+  }
   const live::RealTimeProbe lingering;
   const JudgedRun again = simulate(simulation, *run.record.plan.seed, {});
   if (again.record.simulation->digest == run.record.simulation->digest) return;
   downgrade_anomalies(
-      "the same seed produced a different history: a node depends on a clock, random numbers, a "
-      "thread or a global variable that the simulator does not control",
+      "the same seed produced a different history: a node depends on a clock, random numbers or a "
+      "thread that the simulator does not control",
       run.judgement);
 }
 
@@ -51,14 +59,15 @@ class SimulationRunner final : public InProcessRunner {
     extras.chooser = request.chooser;
     const bool has_own_plan = request.plan || !experiment_.manifest.varied.empty();
     if (!has_own_plan && folder == nullptr) {
-      return simulate(*experiment_.simulation, request.seed, extras);
+      return simulate_unstored(*experiment_.simulation, request.seed, extras);
     }
     ReadySimulation simulation = has_own_plan
                                      ? read_simulation(plan_for(request), experiment_.manifest)
                                      : *experiment_.simulation;
     simulation.plan.check_threads = folder == nullptr ? 1 : experiment_.plan.check_threads;
-    if (folder == nullptr) return simulate(simulation, request.seed, extras);
+    if (folder == nullptr) return simulate_unstored(simulation, request.seed, extras);
 
+    const live::NewProcessScope new_processes;
     CoverageRecorder notes;
     extras.folder = folder;
     extras.listener = &notes;
@@ -72,6 +81,14 @@ class SimulationRunner final : public InProcessRunner {
     add_simulation_hints(run, experiment_.manifest, notes.take());
     return run;
   }
+
+  JudgedRun simulate_unstored(const ReadySimulation& simulation, std::uint64_t seed,
+                              const SimulationExtras& extras) {
+    return runs_user_program(simulation) ? process_reuse_.simulate_checked(simulation, seed, extras)
+                                         : simulate(simulation, seed, extras);
+  }
+
+  ProcessReuseControl process_reuse_;
 };
 
 }  // namespace

@@ -341,7 +341,7 @@ class OneItem {
           fmt::format("seed {}: {}", first.seed, again.record.interrupted.why));
       repeat_with(first.seed);
     } else if (!second.failure.empty()) {
-      confirm_in_new_processes(again, second);
+      lose_by(again, second);
     } else if (first.may_be_host_load || ended_unseen(first) || second.may_be_host_load ||
                !second.ends.refusal.empty()) {
       const bool tells_end = first.failure == node_ended && !first.ends.first.empty();
@@ -354,30 +354,10 @@ class OneItem {
            fmt::format("First run: {}. Second run, with the same inputs: no failure.\n"
                        "The program depends on something other than its inputs: a real clock, "
                        "random numbers,\n"
-                       "threads, global variables, or the order of a hash table.\n",
+                       "threads, or the order of a hash table.\n",
                        failure_in_words(first)));
       repeat_with_several_seeds();
     }
-  }
-
-  // Runs share their processes, but the command that reproduces a failure starts new ones.
-  void confirm_in_new_processes(const JudgedRun& failed, const SeedResult& result) {
-    const bool is_costly = result.failure == too_slow || result.failure == forks_endlessly ||
-                           failed.record.interrupted;
-    if (!grading_.discard_processes || is_costly) return lose_by(failed, result);
-    grading_.discard_processes();
-    const JudgedRun alone = run(result.seed);
-    const SeedResult fresh = seed_result_of(alone, item_);
-    if (!fresh.failure.empty()) return lose_by(alone, fresh);
-    lose(not_repeatable, "it failed twice after earlier runs, but not in new processes",
-         result.seed,
-         fmt::format("After earlier runs: {}. In new processes: no failure.\n"
-                     "Runs reuse your program's processes, so global variables carry over. Keep "
-                     "all state inside\n"
-                     "the node or on its disk. Real clocks, random numbers and threads can have "
-                     "the same effect.\n",
-                     failure_in_words(result)));
-    repeat_with_several_seeds();
   }
 
   void confirm_outside(const SeedResult& first) {

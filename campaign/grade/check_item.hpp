@@ -48,8 +48,6 @@ struct ItemGrading {
   std::function<std::uint64_t()> messages;
   // Returns the peak size of one node's files in those runs since the last call; may be empty.
   std::function<std::uint64_t()> disk_bytes;
-  // Makes the next run start the submission's processes anew; may be empty.
-  std::function<void()> discard_processes;
   // The lab's own seeds; may be empty. If they outnumber the seeds being graded, a missed threshold
   // is confirmed with them.
   std::vector<std::uint64_t> lab_seeds;

@@ -136,7 +136,6 @@ class OneWork {
     judging.is_over = [this, end] { return has_used(end); };
     judging.messages = messages_in_this_thread;
     judging.disk_bytes = take_peak_disk_usage;
-    judging.discard_processes = order_.discard_processes;
     const unsigned runs_at_once = std::min(order_.jobs, max_runs_at_once);
     const TimeLimits limits = limits_for_programs(runs_at_once);
     judging.make_run_limit = [limits, max_mb = lab_.sent_mb]() -> std::function<Stop()> {

@@ -23,8 +23,6 @@ struct GradingJob {
   unsigned jobs = 1;                     // parallel runs
   std::string control_group;             // the folder of the submission's cgroup; may be empty
   std::vector<std::uint64_t> lab_seeds;  // the lab's own seeds, if --seeds has replaced them
-  // Makes the next run start the submission's processes anew; may be empty.
-  std::function<void()> discard_processes;
 };
 
 // The exit code of a worker that ran out of memory, typically from a flood of messages. It is

@@ -473,7 +473,6 @@ ExitCode grade_worker_command(const GradeFlags& flags) {
   }
   order.work = flags.work.front();
   order.file = flags.worker;
-  order.discard_processes = live::discard_idle_programs;
   order.time = flags.time ? parse_duration(*flags.time, "--time") : lab.time_limit;
   order.counts_cpu_time = flags.worker_counts_cpu_time;
   order.jobs = flags.jobs;

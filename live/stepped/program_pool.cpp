@@ -6,6 +6,14 @@
 #include "live/stepped/shared_core.hpp"
 
 namespace faultrig::live {
+namespace {
+
+thread_local int new_process_scopes = 0;
+
+}  // namespace
+
+NewProcessScope::NewProcessScope() { ++new_process_scopes; }
+NewProcessScope::~NewProcessScope() { --new_process_scopes; }
 
 ProgramPool::~ProgramPool() {
   {
@@ -23,7 +31,11 @@ std::unique_ptr<ProgramProcess> ProgramPool::acquire(const ProgramCommand& comma
   if (!waiting.empty()) {
     std::unique_ptr<ProgramProcess> process = std::move(waiting.back());
     waiting.pop_back();
-    return process;
+    if (!process->has_had_input() || (reuses_ && new_process_scopes == 0)) return process;
+    // Its successor takes its place, so that the number of processes does not grow.
+    lock.unlock();
+    process.reset();
+    lock.lock();
   }
   if (!starter_.joinable()) starter_ = std::thread([this] { run_start_jobs(); });
   start_jobs_.push_back({command, environment, {}});
@@ -37,11 +49,6 @@ void ProgramPool::release(const ProgramCommand& command, const ProgramEnvironmen
                           std::unique_ptr<ProgramProcess> process) {
   const std::lock_guard lock(mutex_);
   idle_[{command, environment}].push_back(std::move(process));
-}
-
-void ProgramPool::discard_idle() {
-  const std::lock_guard lock(mutex_);
-  idle_.clear();
 }
 
 void ProgramPool::run_start_jobs() {

@@ -1,10 +1,12 @@
 // A pool of idle stepped programs. Such a program resets its state when it gets `init`, so it can
-// be reused, and a run of ten virtual seconds need not wait for an interpreter to start.
+// be reused, and a run of ten virtual seconds need not wait for an interpreter to start. One that
+// keeps state in global variables does not, so reuse can be turned off.
 //
 // A process dies with the thread that started it (PR_SET_PDEATHSIG), and simulations run in
 // short-lived threads, so the pool starts all processes from a thread of its own. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <future>
 #include <map>
@@ -21,6 +23,15 @@
 namespace faultrig::live {
 
 using ProgramCommand = std::vector<std::string>;  // the program and its arguments
+
+// While one exists, every node that its thread starts gets an unused process.
+class NewProcessScope {
+ public:
+  NewProcessScope();
+  ~NewProcessScope();
+  NewProcessScope(const NewProcessScope&) = delete;
+  NewProcessScope& operator=(const NewProcessScope&) = delete;
+};
 
 class ProgramPool {
  public:
@@ -39,8 +50,9 @@ class ProgramPool {
   void release(const ProgramCommand& command, const ProgramEnvironment& environment,
                std::unique_ptr<ProgramProcess> process);
 
-  // Ends the idle processes, so that later runs get new ones.
-  void discard_idle();
+  // Gives every later node an unused process.
+  void stop_reuse() { reuses_ = false; }
+  bool reuses() const { return reuses_; }
 
   Timeouts& timeouts() { return timeouts_; }
 
@@ -56,6 +68,7 @@ class ProgramPool {
 
   ProgramProcess::Home home_;
   Timeouts timeouts_;
+  std::atomic<bool> reuses_ = true;
   std::mutex mutex_;
   std::condition_variable has_changed_;
   std::vector<StartJob> start_jobs_;

@@ -102,6 +102,7 @@ class ProgramProcess {
   ProgramExit how_it_ended(const char* else_what);
 
   pid_t pid() const { return pid_; }
+  bool has_had_input() const { return request_count_ > 0; }
   // Returns our end of the program's standard input, for a caller that takes over the I/O.
   int input() const { return input_.get(); }
   // Returns our end of the program's standard output, for a caller that takes over the I/O.

@@ -194,8 +194,8 @@ void SteppedNode::compare_with_twin(std::string_view line) {
   const std::string_view other = twin_->read_line();
   if (line == other || is_same_json(line, other)) return;
   throw SteppedProtocolError(
-      fmt::format("{}, `{}` in one process and `{}` in another: a node has no clock, chance, "
-                  "thread or global variable but those it is given",
+      fmt::format("{}, `{}` in one process and `{}` in another: a node must not use a real "
+                  "clock, its own random numbers or threads",
                   answers_differ, printable(line), printable(other)),
       EndCause::differing_answers);
 }

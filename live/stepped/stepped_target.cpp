@@ -46,7 +46,7 @@ class SteppedTarget {
                                          environment_of(settings));
   }
 
-  void discard_idle() { pool_.discard_idle(); }
+  ProgramPool& pool() { return pool_; }
 
   void try_once(const NodeSettings& settings, const Surroundings& around) {
     const std::lock_guard lock(mutex_);
@@ -126,29 +126,22 @@ struct KnownTarget {
   SimulatedTarget target;
 };
 
-struct KnownTargets {
-  std::mutex mutex;
-  std::map<std::tuple<std::string, ProgramCommand, ProgramEnvironment>, KnownTarget> by_program;
-};
-
-KnownTargets& known_targets() {
-  static KnownTargets known;
-  return known;
+KnownTarget& known_target(const TargetManifest& manifest) {
+  static std::mutex mutex;
+  static std::map<std::tuple<std::string, ProgramCommand, ProgramEnvironment>, KnownTarget> known;
+  const std::lock_guard lock(mutex);
+  const std::tuple key{manifest.file, manifest.command, manifest.environment};
+  return known.try_emplace(key, manifest).first->second;
 }
 
 }  // namespace
 
 const SimulatedTarget* stepped_target(const TargetManifest& manifest) {
-  KnownTargets& known = known_targets();
-  const std::lock_guard lock(known.mutex);
-  const std::tuple key{manifest.file, manifest.command, manifest.environment};
-  return &known.by_program.try_emplace(key, manifest).first->second.target;
+  return &known_target(manifest).target;
 }
 
-void discard_idle_programs() {
-  KnownTargets& known = known_targets();
-  const std::lock_guard lock(known.mutex);
-  for (auto& [key, one] : known.by_program) one.program.discard_idle();
+ProgramPool& program_pool_of(const TargetManifest& manifest) {
+  return known_target(manifest).program.pool();
 }
 
 }  // namespace faultrig::live

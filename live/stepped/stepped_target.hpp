@@ -5,6 +5,7 @@
 
 #include "harness/node/simulated_target.hpp"
 #include "harness/plan/manifest.hpp"
+#include "live/stepped/program_pool.hpp"
 
 namespace faultrig::live {
 
@@ -14,8 +15,7 @@ namespace faultrig::live {
 // to finish the step.
 const SimulatedTarget* stepped_target(const TargetManifest& manifest);
 
-// Ends the idle processes of these targets. The next run then finds no global variable that an
-// earlier one has set.
-void discard_idle_programs();
+// Returns the pool from which that target's nodes get their processes.
+ProgramPool& program_pool_of(const TargetManifest& manifest);
 
 }  // namespace faultrig::live
