@@ -7,8 +7,6 @@
 namespace faultrig {
 namespace {
 
-constexpr int max_controls = 3;
-
 // A run that has hit a limit would take as long again.
 bool is_complete(const JudgedRun& run) {
   const auto has_hit_limit = [](const NodeRecord& node) {
@@ -20,8 +18,10 @@ bool is_complete(const JudgedRun& run) {
          std::ranges::none_of(run.record.nodes, has_hit_limit);
 }
 
-bool has_failed(const JudgedRun& run) {
+// Faults often make a run unknown, so that is suspicious only without them.
+bool needs_control(const JudgedRun& run) {
   return run.judgement.validity == Validity::invalid ||
+         (run.judgement.validity == Validity::unknown && run.record.faults.empty()) ||
          std::ranges::any_of(run.record.nodes,
                              [](const NodeRecord& node) { return !node.deaths.empty(); });
 }
@@ -42,11 +42,7 @@ JudgedRun ProcessReuseControl::simulate_checked(const ReadySimulation& simulatio
   const SimulationExtras unobserved{.should_stop = extras.should_stop};
   if (!pool.reuses()) return simulate(simulation, seed, unobserved);  // as another thread has found
 
-  const bool is_failure = has_failed(run);
-  std::atomic<int>& controls = is_failure ? failure_controls_ : unknown_controls_;
-  if (controls >= max_controls || (!is_failure && run.judgement.validity == Validity::valid)) {
-    return run;
-  }
+  if (has_cleared_reuse_ || !needs_control(run)) return run;
   const live::NewProcessScope new_processes;
   JudgedRun control = simulate(simulation, seed, unobserved);
   if (is_complete(control) && !have_same_steps(run, control)) {
@@ -56,7 +52,7 @@ JudgedRun ProcessReuseControl::simulate_checked(const ReadySimulation& simulatio
       return control;
     }
   }
-  ++controls;
+  has_cleared_reuse_ = true;
   return run;
 }
 

@@ -1,10 +1,10 @@
 // Rules out that a user's program fails only because simulations reuse its processes.
 //
-// A reused process still has the global variables of an earlier node. So a run that does not pass
-// is repeated in new processes. If those agree with each other but not with that run, their result
+// A reused process still has the global variables of an earlier node. So the first failed run is
+// repeated in new processes. If those agree with each other but not with that run, their result
 // counts, and the program's processes are never reused again.
 //
-// Cost: one or two more runs for each of the first few that do not pass.
+// Cost: one or two more runs in all, with a process for each start of a node.
 #pragma once
 
 #include <atomic>
@@ -22,9 +22,7 @@ class ProcessReuseControl {
                              const SimulationExtras& extras);
 
  private:
-  // The controls that did not blame the reuse. Unknown runs may be common, so they must not use up
-  // the controls for failures.
-  std::atomic<int> failure_controls_ = 0, unknown_controls_ = 0;
+  std::atomic<bool> has_cleared_reuse_ = false;  // a control has not blamed it
 };
 
 }  // namespace faultrig

@@ -7,6 +7,7 @@
 #include "experiment/simulated_run.hpp"
 #include "experiment/targets.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "harness/store.hpp"
 #include "live/stepped/program_pool.hpp"
 #include "reports/page/story_card.hpp"
@@ -32,8 +33,11 @@ std::optional<MessageLog> messages_of(const Report& report, const std::filesyste
       if (target != nullptr) log->topics = target->topics;
       return log;
     }
-    const live::NewProcessScope new_processes;
-    return messages_again(read_simulation(plan, find_target(plan.target)), *report.record, *until);
+    const ReadySimulation simulation = read_simulation(plan, find_target(plan.target));
+    if (auto log = messages_again(simulation, *report.record, *until)) return log;
+    if (behind_stdio(simulation.manifest.command).empty()) return std::nullopt;
+    const live::NewProcessScope new_processes;  // slower, but global variables do not carry over
+    return messages_again(simulation, *report.record, *until);
   } catch (const UsageError&) {
     return std::nullopt;  // of a target that is gone, or of a release that knew other options
   }

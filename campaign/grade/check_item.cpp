@@ -439,7 +439,7 @@ class OneItem {
     lose(finding_with(ends, node_ended), "", *first_end_, std::move(story));
     add_kind_of_end(ends);
     grade_.reason =
-        fmt::format("in {} of {} a node exited unexpectedly, and the run was inconclusive; {}",
+        fmt::format("in {} of {} a node exited unexpectedly, so safety could not be checked; {}",
                     ended_, counted(grade_.seeds, "seed"), ends.first);
     return false;
   }

@@ -118,10 +118,30 @@ void count_responses(const JudgedRun& run, SeedResult& result) {
   }
 }
 
+// Whether a node crashed after a fault had restarted it, and then stayed down.
+bool has_failed_to_restart(const JudgedRun& run) {
+  const RunRecord& record = run.record;
+  const auto is_crash = [](const Verdict& verdict) {
+    return verdict.checker == checks::crashes && verdict.validity == Validity::invalid;
+  };
+  if (!record.crashes || std::ranges::none_of(run.judgement.verdicts, is_crash)) return false;
+  return std::ranges::any_of(record.crashes->distinct, [&](const Crash& crash) {
+    const auto node = std::ranges::find(record.nodes, crash.node, &NodeRecord::name);
+    const auto has_restarted_it = [&](const FaultRecord& fault) {
+      return (fault.family == "kill" || fault.family == "power") && fault.started <= crash.at &&
+             strings::is_among(crash.node, fault.targets);
+    };
+    return node != record.nodes.end() && !node->down_at_end.empty() && node->end_causes.empty() &&
+           std::ranges::any_of(record.faults, has_restarted_it);
+  });
+}
+
 // An anomaly costs the items about safety, and what does not get on again the one about recovery:
 // no defect is paid for twice. Such an item has no rules but its own, which are about recovery.
 std::string failure_for(const JudgedRun& run, const LabItem& item, const UnexpectedExits& ends) {
   const RunRecord& record = run.record;
+  // Its data is out of reach, which also explains any loss that the clients saw.
+  if (item.guarantee == Guarantee::durable && has_failed_to_restart(run)) return node_ended;
   if (item.guarantee != Guarantee::recovers) {
     const bool is_unsafe = std::any_of(
         run.judgement.verdicts.begin(), run.judgement.verdicts.end(), [](const Verdict& verdict) {

@@ -90,6 +90,19 @@ std::string exception_at_end_of(std::string_view output) {
     log.add_line(std::string_view(line.begin(), line.end()), {});
   return fmt::format("{}", fmt::join(log.find_exception({}), " | "));
 }
+
+// Python's last line does not say where a syntax error is. Returns " (File "x.py", line 3)" for
+// such an error, and otherwise "".
+std::string location_of_syntax_error(std::string_view output) {
+  const std::string_view last_line = output.substr(output.rfind('\n') + 1);
+  const bool is_syntax_error = last_line.starts_with("SyntaxError: ") ||
+                               last_line.starts_with("IndentationError: ") ||
+                               last_line.starts_with("TabError: ");
+  const std::size_t begin = output.rfind("File \"");
+  if (!is_syntax_error || begin == std::string_view::npos) return "";
+  return fmt::format(" ({})", printable(output.substr(begin, output.find('\n', begin) - begin)));
+}
+
 constexpr std::int16_t max_processes = 2'000;
 constexpr std::chrono::seconds count_interval{1};
 constexpr std::chrono::milliseconds program_poll_interval{250};
@@ -463,7 +476,8 @@ std::string ProgramProcess::with_stderr_tail(const std::string& what) {
   const bool has_summary = go_crash_.starts_with(fmt::format("fatal error: {}\n", last_line));
   std::string crash = has_summary ? "" : summarize_go_crash(go_crash_);
   if (crash.empty() && !has_summary) crash = exception_at_end_of(words);
-  return fmt::format("{}; its last words: {}", what, crash.empty() ? printable(last_line) : crash);
+  if (crash.empty()) crash = printable(last_line) + location_of_syntax_error(words);
+  return fmt::format("{}; its last words: {}", what, crash);
 }
 
 void ProgramProcess::fail(const ProgramExit& end) {

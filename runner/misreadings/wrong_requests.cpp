@@ -108,6 +108,16 @@ std::string typo_between(const InvalidRun& run, const std::string& update,
   return "";
 }
 
+// Whether a body only confirms the request, as "Created" and {"code": 201} do.
+bool is_confirmation(const Value& body, const SuccessResponse& response) {
+  const auto words = strings::words(response.text);
+  std::string text = body.to_string();
+  if (words.size() > 1 && body.is_map()) text = strings::replace_all(text, words[1], "");
+  if (text.find_first_of("0123456789") != std::string::npos) return false;
+  return body.is_map() ||
+         strings::contains_any(strings::lower_case(text), {"ok", "created", "accepted", "success"});
+}
+
 }  // namespace
 
 std::string explain_by_unseen_updates(const InvalidRun& run) {
@@ -230,8 +240,7 @@ std::string explain_by_missing_id(const InvalidRun& run) {
   };
   if (std::ranges::all_of(responses, is_flag))
     return "every ID was true or false; have `client.answer` name the field that holds the ID";
-  if (!first.is_map() || first.to_string().find_first_of("0123456789") != std::string::npos ||
-      !std::ranges::all_of(responses, is_same))
+  if (!is_confirmation(first, responses.front()) || !std::ranges::all_of(responses, is_same))
     return "";
   return fmt::format(
       "every response was {}, which holds no ID; if the ID is in a header, use a client program",

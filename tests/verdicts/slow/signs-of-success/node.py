@@ -11,6 +11,12 @@ def route(method, path, item):
         return 200, items[:]
     if path == "/decimal":
         return 200, b'{"id": 1800000000.%09d}' % (next(ids) % item)
+    if path == "/word":
+        return 201, b"Created"
+    if path == "/code":
+        return 201, {"code": 201}
+    if path == "/same":
+        return 201, {"id": 7}
     if path in ("/login", "/id"):
         return 302 if path == "/login" else 201, {"status": "created"}
     stored, skipped = {

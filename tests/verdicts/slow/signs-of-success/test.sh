@@ -14,6 +14,11 @@ run 2 login --set 'client.done=[302]'
 expect_output 'login page'
 run 2 zero -w unique_ids
 expect_output 'holds no ID'
+for path in word code; do
+  run 2 zero -w unique_ids --set "client.generate=POST /$path"
+  expect_output 'holds no ID'
+done
+run 1 zero -w unique_ids --set 'client.generate=POST /same'
 # IDs may have more digits than a double holds.
 run 0 zero -w unique_ids --set client.answer=id --set 'client.generate=POST /decimal 100000'
 run 1 zero -w unique_ids --set client.answer=id --set 'client.generate=POST /decimal 50'
