@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -76,17 +77,84 @@ SelectSource source_of_select(SqlTokens tokens) {
   return select;
 }
 
-// A stuck job's retries and times change without any progress. A table's name or a status in quotes
-// is no such column.
-bool names_retries_or_time(const std::string& sql, const std::vector<std::string>& tables) {
+// A stuck job's retries and times change without any progress.
+bool is_retries_or_time(const std::string& name) {
   static const LogExpression not_progress(
-      R"(attempt|retry|retrie[sd]|(^|_|num|max)tries|fail|^now$|current_|localtime)");
+      R"(attempt|retry|retrie[sd]|(^|_|num|max)tries|fail|^now$|^current_(date|time|timestamp)$|)"
+      R"(localtime)");
+  return not_progress.matches_line(name);
+}
+
+// A table's name or a status in quotes is no such column.
+bool names_retries_or_time(const std::string& sql, const std::vector<std::string>& tables) {
   const auto is_such_name = [&](std::string_view token) {
     if (token.starts_with('\'')) return token == "'now'";
     const std::string name(strings::trim(token, "\"`"));
-    return std::ranges::count(tables, name) == 0 && not_progress.matches_line(name);
+    return std::ranges::count(tables, name) == 0 && is_retries_or_time(name);
   };
   return std::ranges::any_of(sql_tokens(sql, SqlDialect::postgres), is_such_name);
+}
+
+// The names in the conditions that may measure a lag, such as `head - pos > 0` and `pos != head`.
+// `text` is in lower case.
+std::set<std::string> names_in_comparisons(const std::string& text) {
+  constexpr std::string_view boundaries[] = {"select", "from",  "where", "on",    "having", "and",
+                                             "or",     "group", "order", "limit", ";"};
+  static const LogExpression order(R"((^|[^-<>@#])[<>]($|[^<>@]))"), inequality("<>|!=");
+  const auto may_mislead = [](const std::string& name) {
+    return is_retries_or_time(name) || name == "status" || name == "state";
+  };
+  std::set<std::string> found, names;
+  std::string condition;  // without its strings
+  const std::string ended = text + " ;";
+  for (const std::string_view token : sql_tokens(ended, SqlDialect::postgres)) {
+    if (strings::is_among(token, boundaries)) {
+      const bool compares =
+          order.matches_line(condition) || (names.size() > 1 && inequality.matches_line(condition));
+      if (compares && std::ranges::none_of(names, may_mislead)) found.merge(names);
+      names.clear();
+      condition.clear();
+    } else if (!token.starts_with('\'')) {
+      condition += token;
+      const std::string name(strings::trim(token, "\"`"));
+      if (name.find_first_of("abcdefghijklmnopqrstuvwxyz") != name.npos) names.insert(name);
+    }
+  }
+  return found;
+}
+
+// What a query suggests about the columns that show its progress.
+struct ProgressSigns {
+  std::vector<std::string> tables;
+  bool is_any_change = false;   // every column that the query names counts, whatever its type
+  bool has_times = false;       // so do its timestamps
+  std::set<std::string> names;  // of the columns that count, among other words
+};
+
+ProgressSigns progress_signs_of(const std::string& sql) {
+  static const LogExpression total(R"(\b(count|sum)\s*\()");
+  static const LogExpression position(
+      R"(([<>]=?|!=|distinct\s+from)\s*(coalesce\s*\(\s*)?\(\s*select\b|)"
+      R"(\w\.\w+\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\.\w)");
+  static const LogExpression two_columns(
+      R"(\w\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\s*($|[;)]|\s(and|or|order|group|limit)\b))");
+  const std::string text = strings::lower_case(sql);
+  std::string unquoted = text;
+  std::erase_if(unquoted, [](char c) { return c == '"' || c == '`'; });
+  ProgressSigns signs;
+  for (const std::string& table : watched_tables(sql)) signs.tables.push_back(bare_name(table));
+  const bool may_mislead = names_retries_or_time(text, signs.tables);
+  const bool has_position =
+      position.matches_line(unquoted) || (!may_mislead && two_columns.matches_line(unquoted));
+  signs.is_any_change = summarizes_rows(sql) && !may_mislead;
+  signs.has_times = has_position && !may_mislead;
+  if (signs.is_any_change || has_position || total.matches_line(text)) {
+    for (const std::string_view name : strings::words(text, between_names))
+      signs.names.emplace(name);
+  } else {
+    signs.names = names_in_comparisons(text);
+  }
+  return signs;
 }
 
 }  // namespace
@@ -169,41 +237,47 @@ std::string unmerged_count_query(const std::string& sql, SqlDialect dialect) {
                      dialect == SqlDialect::mysql ? "SIGNED" : "bigint", select.text);
 }
 
-std::string watched_columns_query(const std::string& sql) {
-  static const LogExpression total(R"(\b(count|sum)\s*\()");
-  static const LogExpression position(
-      R"(([<>]=?|!=|distinct\s+from)\s*(coalesce\s*\(\s*)?\(\s*select\b|)"
-      R"(\w\.\w+\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\.\w)");
-  static const LogExpression two_columns(
-      R"(\w\s*(<|>|<=|>=|<>|!=)\s*[a-z_]\w*\s*($|[;)]|\s(and|or|order|group|limit)\b))");
-  const std::string text = strings::lower_case(sql);
+std::string view_definitions_query(const std::string& sql) {
   std::vector<std::string> tables;
-  for (const std::string& table : watched_tables(sql)) tables.push_back(bare_name(table));
-  const bool may_mislead = names_retries_or_time(text, tables);
-  const bool has_position =
-      position.matches_line(text) || (!may_mislead && two_columns.matches_line(text));
-  if (summarizes_rows(sql) && !may_mislead) {
+  for (const std::string& table : named_tables(sql)) tables.push_back(bare_name(table));
+  return fmt::format(
+      "SELECT view_definition FROM information_schema.views WHERE lower(table_name) IN ('{}') AND "
+      "table_schema NOT IN ('information_schema', 'pg_catalog', 'sys')",
+      fmt::join(tables, "', '"));
+}
+
+std::string with_view_definitions(std::string sql, const Value::List& definitions) {
+  for (const Value& row : definitions) {
+    for (const Value& definition : row.as_list()) {
+      if (definition.is_string()) sql += "\n; " + definition.as_string();
+    }
+  }
+  return sql;
+}
+
+std::string watched_columns_query(const std::string& sql) {
+  const ProgressSigns signs = progress_signs_of(sql);
+  if (signs.is_any_change) {
     return fmt::format(
         "SELECT table_name, column_name, 'any' FROM information_schema.columns WHERE "
         "lower(table_name) IN ('{}')",
-        fmt::join(tables, "', '"));
+        fmt::join(signs.tables, "', '"));
   }
-  if (!total.matches_line(text) && !has_position) return "";
+  if (signs.names.empty()) return "";
   return fmt::format(
       "SELECT table_name, column_name, data_type FROM information_schema.columns WHERE "
       "lower(table_name) IN "
       "('{}') AND data_type IN ({}'smallint', 'int', 'integer', 'bigint', 'numeric', 'decimal', "
       "'real', 'float', 'double', 'double precision')",
-      fmt::join(tables, "', '"),
-      has_position && !may_mislead
+      fmt::join(signs.tables, "', '"),
+      signs.has_times
           ? "'timestamp', 'datetime', 'timestamp with time zone', 'timestamp without time zone', "
           : "");
 }
 
 std::string column_sums_query(const std::string& sql, const Value::List& columns,
                               SqlDialect dialect) {
-  const std::string text = strings::lower_case(sql);
-  const std::vector<std::string_view> names = strings::words(text, between_names);
+  const std::set<std::string> names = progress_signs_of(sql).names;
   std::vector<std::string> sums;
   for (const std::string& table : watched_tables(sql)) {
     bool is_counted = false;
@@ -215,7 +289,7 @@ std::string column_sums_query(const std::string& sql, const Value::List& columns
       const std::string type = fields.size() > 2 ? fields[2].as_string() : "";
       if (type == "any" && !std::exchange(is_counted, true))
         sums.push_back(fmt::format("(SELECT count(*) FROM {})", table));
-      if (std::ranges::count(names, strings::lower_case(column)) == 0) continue;
+      if (!names.contains(strings::lower_case(column))) continue;
       const std::string quoted = '"' + column + '"';
       const char* form = "(SELECT sum(t.{0}) FROM {1} AS t)";
       if (strings::contains(type, "time")) {

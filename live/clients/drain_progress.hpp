@@ -53,6 +53,11 @@ bool hides_backlog(const std::string& sql, const Value::List& rows);
 // string if `sql` does not merge rows, or filters the groups.
 std::string unmerged_count_query(const std::string& sql, SqlDialect dialect);
 
+// Returns a query for the definitions of the views that `sql` names.
+std::string view_definitions_query(const std::string& sql);
+// Appends the result of that query, for the two functions below.
+std::string with_view_definitions(std::string sql, const Value::List& definitions);
+
 // A query that compares a total with count() or sum(), or a position with another, may return the
 // same ID while that catches up. So may one with HAVING or a grouped subquery. Its progress then
 // shows only in the columns that it names.

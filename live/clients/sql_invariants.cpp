@@ -271,6 +271,7 @@ class SqlInvariantWatch final : public RunObserver {
     std::optional<Time> last_progress = {};
     bool hides_progress = false;  // no deadline is stated, and no result has shown a backlog's size
     std::multiset<Value> initial_rows = {};
+    std::string sql_with_views = {};             // empty until their definitions have been read
     std::optional<std::string> sums_query = {};  // see column_sums_query
     std::set<Value> sums = {};                   // all its results
     Time sums_due{};
@@ -414,7 +415,17 @@ class SqlInvariantWatch final : public RunObserver {
 
   void watch_column_sums(Query& query) {
     query.sums_due = driver_->now() + column_sums_interval;
-    const std::string sql = query.sums_query.value_or(watched_columns_query(query.unlimited_sql));
+    if (query.sql_with_views.empty()) {
+      return send(query, view_definitions_query(query.unlimited_sql),
+                  [this, &query](const RpcResult& result) {
+                    const Value* const rows = rows_of(result);
+                    if (rows == nullptr) return;
+                    query.sql_with_views =
+                        with_view_definitions(query.unlimited_sql, rows->as_list());
+                    query.sums_due = driver_->now();
+                  });
+    }
+    const std::string sql = query.sums_query.value_or(watched_columns_query(query.sql_with_views));
     if (sql.empty()) {
       query.sums_query = "";
       return;
@@ -423,7 +434,7 @@ class SqlInvariantWatch final : public RunObserver {
       const Value* const rows = rows_of(result);
       if (rows == nullptr) return;
       if (!query.sums_query) {
-        query.sums_query = column_sums_query(query.unlimited_sql, rows->as_list(), query.dialect);
+        query.sums_query = column_sums_query(query.sql_with_views, rows->as_list(), query.dialect);
         return;
       }
       // A stuck job may go back and forth between two states.

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "checkers/strings.hpp"
+
 namespace faultrig::live {
 namespace {
 
@@ -36,6 +38,25 @@ TEST(DrainProgress, only_the_named_columns_of_a_total_are_watched) {
             R"(SELECT (SELECT sum(t."Total") FROM app.stats AS t), )"
             "(SELECT sum(t.cents) FROM orders AS t)");
   EXPECT_EQ(column_sums_query(sql, {columns[1]}), "");
+}
+
+TEST(DrainProgress, a_lag_is_watched_however_it_is_written) {
+  const Value::List columns = {Value::list({"p", "pos"}), Value::list({"p", "current_position"}),
+                               Value::list({"p", "attempts"}), Value::list({"p", "status"})};
+  const Value::List view = {Value::list({"SELECT p.name FROM p WHERE (p.pos < p.head);"})};
+  const std::string from = "SELECT name FROM p WHERE ";
+  for (const std::string& sql :
+       {from + "current_position < head", from + "head - pos > 0", from + "pos >= 1",
+        from + R"("pos" < "head")", from + "`pos` < `head`", from + "pos + 1 != head AND tries < 9",
+        from + "pos < head AND failed_at IS NULL AND attempts < 5 AND status < 3",
+        with_view_definitions("SELECT * FROM lagging", view)}) {
+    EXPECT_NE(watched_columns_query(sql), "") << sql;
+    const std::string sums = column_sums_query(sql, columns);
+    EXPECT_TRUE(strings::contains(sums, "pos")) << sql;
+    EXPECT_FALSE(strings::contains_any(sums, {"attempts", "status"})) << sql;
+  }
+  for (const char* condition : {"step <> 3", "data->>'n' = '1'", "note = 'a < b'", "status < 3"})
+    EXPECT_EQ(watched_columns_query(from + condition), "") << condition;
 }
 
 TEST(DrainProgress, a_position_that_catches_up_is_watched) {
