@@ -162,10 +162,13 @@ std::uint64_t seconds_with_changes(std::span<const Operation> operations) {
 std::uint64_t seconds_of_long_faults(const RunRecord& record) {
   if (!is_application(record) || is_scripted(record.plan)) return 0;
   Duration total{};
+  Time counted_until{};  // they may overlap
   for (const FaultRecord& fault : record.faults) {
     const Duration length = fault.ended.value_or(fault.started) - fault.started;
     const bool stops_nodes = fault.kind == "kill-one" || fault.kind == "pause-one";
-    if (stops_nodes && length >= std::chrono::seconds(7)) total += length;
+    if (!stops_nodes || length < std::chrono::seconds(7) || *fault.ended < counted_until) continue;
+    total += *fault.ended - std::max(fault.started, counted_until);
+    counted_until = *fault.ended;
   }
   return static_cast<std::uint64_t>(std::min<Duration>(total, record.plan.duration * 4 / 5) /
                                     std::chrono::seconds(1));

@@ -1,7 +1,9 @@
 #include "nemesis/long_faults.hpp"
 
 #include <algorithm>
+#include <array>
 #include <set>
+#include <utility>
 
 #include "harness/backend_traits.hpp"
 #include "harness/plan/manifest_services.hpp"
@@ -17,6 +19,7 @@ constexpr milliseconds min_run_with_outage{24'000}, full_run{120'000};
 constexpr milliseconds brief_outage{8'000}, full_outage{15'000};
 constexpr milliseconds lease_pause{35'000};  // leases and visibility timeouts are often 30 s
 constexpr milliseconds long_fault_gap{2'000};
+constexpr milliseconds outage_offset{2'000};
 
 bool is_left_to_chance(const RunPlan& plan, const std::vector<FaultStreamOptions>& streams,
                        const std::string& family) {
@@ -64,6 +67,7 @@ std::vector<ScriptedFault> plan_long_faults(const RunPlan& plan, const FaultScen
   std::erase_if(others, [&](const std::string& service) { return dependencies.contains(service); });
 
   std::vector<ScriptedFault> script;
+  bool do_outages_overlap = false;
   const bool is_full = plan.duration >= full_run;
   if (is_full && is_left_to_chance(plan, streams, "pause")) {
     add_long_fault("pause-one", others, lease_pause, scene, script);
@@ -77,13 +81,21 @@ std::vector<ScriptedFault> plan_long_faults(const RunPlan& plan, const FaultScen
         add_long_fault("kill-one", {service}, full_outage, scene, script);
       }
     } else {
-      add_long_fault("kill-one", dependencies, is_full ? full_outage : brief_outage, scene, script);
+      // Some bugs need one dependency to work while another is down, as a cache's invalidation.
+      std::array<ServiceSet, 2> groups;
+      std::size_t count = 0;
+      for (const std::string& service : dependencies) groups[count++ % 2].insert(service);
+      const std::size_t pauses = script.size();
+      for (const ServiceSet& group : groups)
+        add_long_fault("kill-one", group, is_full ? full_outage : brief_outage, scene, script);
+      do_outages_overlap = script.size() == pauses + 2;
     }
   }
   milliseconds end = plan.duration;
   for (auto fault = script.rbegin(); fault != script.rend(); ++fault) {
     fault->at = end - fault->length;
-    end = fault->at - long_fault_gap;
+    end =
+        std::exchange(do_outages_overlap, false) ? end - outage_offset : fault->at - long_fault_gap;
   }
   return script;
 }

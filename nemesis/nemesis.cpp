@@ -71,7 +71,7 @@ GeneratorPtr schedule_of(const FaultChoice& faults, const Cluster& cluster, cons
   }
   std::vector<TimedOrders> long_faults;
   for (ScriptedFault fault : faults.long_faults) {
-    fault.order.slot = "long";
+    fault.order.slot = long_faults.size() % 2 == 0 ? "long" : "long-2";  // two may overlap
     long_faults.push_back(occurrence(fault.order, find_fault(fault.order.kind)->family_name(),
                                      fault.at, fault.length, 1));
   }

@@ -35,10 +35,10 @@ FaultLines long_faults_of(int duration_s, const std::string& nemesis = "",
 
 TEST(LongFaults, fill_the_end_of_a_run_that_has_time_for_them) {
   EXPECT_EQ(long_faults_of(20), FaultLines{});
-  EXPECT_EQ(long_faults_of(30), FaultLines{"22-30 kill-one cache, db"});
+  EXPECT_EQ(long_faults_of(30), (FaultLines{"20-28 kill-one cache", "22-30 kill-one db"}));
   EXPECT_EQ(long_faults_of(120),
-            (FaultLines{"31-66 pause-one random of api", "68-103 pause-one cache, db",
-                        "105-120 kill-one cache, db"}));
+            (FaultLines{"29-64 pause-one random of api", "66-101 pause-one cache, db",
+                        "103-118 kill-one cache", "105-120 kill-one db"}));
   EXPECT_EQ(long_faults_of(180),
             (FaultLines{"74-109 pause-one random of api", "111-146 pause-one cache, db",
                         "148-163 kill-one cache", "165-180 kill-one db"}));
