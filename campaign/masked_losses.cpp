@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -60,6 +61,32 @@ bool has_unaccounted_elements(const History& history) {
     if (one.f == "dequeue") missing.erase(unquoted_integer(one.output));
   }
   return missing.size() >= min_unknown_outcomes;
+}
+
+// Whether several keys showed a value more than a second after it was deleted.
+bool shows_deleted_values(const History& history) {
+  constexpr std::size_t min_keys = 3;
+  constexpr Duration min_delay = std::chrono::seconds(1);
+  struct Key {
+    std::set<Value> written;
+    std::map<Value, Time> deleted;
+  };
+  std::map<std::optional<Value>, Key> keys;
+  std::set<std::optional<Value>> stale_keys;
+  for (const Operation& one : history.operations()) {
+    if (one.outcome != Outcome::ok) continue;
+    Key& key = keys[one.key];
+    if (one.f == "write") {
+      key.written.insert(one.input);
+    } else if (one.f == "delete") {
+      for (const Value& value : std::exchange(key.written, {}))
+        key.deleted[value] = one.complete_time.value_or(one.invoke_time);
+    } else if (const auto deleted = key.deleted.find(one.output);
+               deleted != key.deleted.end() && one.invoke_time > deleted->second + min_delay) {
+      stale_keys.insert(one.key);
+    }
+  }
+  return stale_keys.size() >= min_keys;
 }
 
 // Replaces the plan's only fault by many short ones. A connection that hangs can hold a lock and
@@ -159,6 +186,7 @@ bool MaskedLossControls::take_turn(const std::string& workload, std::string_view
 ControlResult MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
                                         const Value::List& links, const MakeControlRun& make) {
   ControlResult result = check_funded_transfers(trial, plain, make);
+  if (result.reason.empty()) result = check_deleted_values(trial, plain, make);
   return result.reason.empty() ? check_unknown_outcomes(trial, plain, links, make) : result;
 }
 
@@ -192,6 +220,38 @@ ControlResult MaskedLossControls::check_funded_transfers(const Trial& trial, Run
   const Verdict* const suspicion = suspicion_in(run.result.verdicts);
   if (suspicion == nullptr || suspicion->checker != transfers) return {};
   return {reason("points to a bug: " + suspicion->reasons.front()), std::string(checks::activity)};
+}
+
+ControlResult MaskedLossControls::check_deleted_values(const Trial& trial, RunPlan plan,
+                                                       const MakeControlRun& make) {
+  const RunRecord& record = trial.run.record;
+  const auto restarts = [](const FaultRecord& fault) {
+    return fault.took_effect && (fault.family == "kill" || fault.family == "power");
+  };
+  if (plan.workload != "delete" || trial.result.validity != Validity::valid ||
+      is_scripted(record.plan) || !plan.workload_script.empty() ||
+      std::ranges::none_of(record.faults, restarts) ||
+      !analyze_history(trial, shows_deleted_values) ||
+      !take_turn(plan.workload, no_faults_kind, 1)) {
+    return {};
+  }
+  plan.duration = std::min(plan.duration, short_control_length);
+  plan.keep_last = {};
+  plan.fault_script.clear();
+  Trial run = make(std::move(plan), no_faults_kind);
+  const auto reason = [&](const std::string& outcome) {
+    return fmt::format(
+        "reads showed deleted values, which a restart may have cleared, and a control run {} {}{}",
+        no_faults_kind, outcome, pointer_to_control(trial, run));
+  };
+  if (run.result.validity == Validity::invalid) {
+    const Finding finding = run.result.findings.front();
+    return {reason(fmt::format("showed `{}`", shown(finding.name()))), finding.check,
+            std::move(run), true};
+  }
+  const std::string why = why_unfinished(run);
+  if (why.empty()) return {};
+  return {reason("did not finish: " + why), std::string(checks::activity)};
 }
 
 ControlResult MaskedLossControls::check_unknown_outcomes(const Trial& trial, const RunPlan& plain,

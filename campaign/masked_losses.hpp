@@ -1,6 +1,7 @@
 // Control runs for a run without a finding. In a counter, a bank or a queue, every update with an
 // unknown outcome can make up for a lost one, and faults cause hundreds. These runs have few.
-// A bank that never declines can also hide lost transfers among those that lacked funds.
+// A bank that never declines can also hide lost transfers among those that lacked funds, and a
+// restart can empty a cache that still has deleted values.
 #pragma once
 
 #include <map>
@@ -26,6 +27,8 @@ class MaskedLossControls {
   // Makes a control run in which every transfer has funds, if the run could not check its own.
   ControlResult check_funded_transfers(const Trial& trial, RunPlan plan,
                                        const MakeControlRun& make);
+  // Makes a control run without faults, if deleted values were read and nodes were restarted.
+  ControlResult check_deleted_values(const Trial& trial, RunPlan plan, const MakeControlRun& make);
   // The part of `check` for updates with unknown outcomes.
   ControlResult check_unknown_outcomes(const Trial& trial, const RunPlan& plain,
                                        const Value::List& links, const MakeControlRun& make);

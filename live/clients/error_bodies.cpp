@@ -102,7 +102,14 @@ bool reports_deleted_row(const std::string& text, const std::string& path) {
     return (name == "deleted" || name == "isdeleted" || name == "tombstone") &&
            (value == Value(true) || value == Value(1));
   };
-  return has_body_field(text, marks_deletion, strings::split(own_objects, '.'));
+  // A unique index may need a date in place of null, so an explicit flag decides.
+  const auto denies_deletion = [](const std::string& name, const Value& value) {
+    return (name == "deleted" || name == "isdeleted") &&
+           (value == Value(false) || value == Value(0));
+  };
+  const std::vector<std::string_view> entered = strings::split(own_objects, '.');
+  return has_body_field(text, marks_deletion, entered) &&
+         !has_body_field(text, denies_deletion, entered);
 }
 
 bool reports_lack_of_funds(const std::string& text) {

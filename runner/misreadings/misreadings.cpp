@@ -54,6 +54,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
   }
   const InvalidRun invalid(run, transcript, client, last_list, violated);
   for (const auto explain : {explain_by_formatted_values,
+                             explain_by_deletion_marks,
                              explain_by_base64,
                              explain_by_other_field,
                              explain_by_other_column,

@@ -166,6 +166,8 @@ std::string explain_by_row_order(const InvalidRun& run);
 // Returns advice if the anomaly disappears when rows with a mark such as `"active": false` count as
 // deleted, and otherwise "".
 std::string explain_by_soft_deletes(const InvalidRun& run);
+// Returns advice if reads had values, but every row was taken as deleted, and otherwise "".
+std::string explain_by_deletion_marks(const InvalidRun& run);
 
 // Returns the elements with several rows of which no two look like effects, each with a phrase on
 // how its rows differ. See unusual_rows.cpp.

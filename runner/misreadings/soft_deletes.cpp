@@ -1,4 +1,4 @@
-// The reading under which a deleted row is still returned, but with a mark.
+// Readings of the marks by which a deleted row that is still returned differs from a live one.
 #include <fmt/format.h>
 
 #include <map>
@@ -40,6 +40,24 @@ std::string explain_by_soft_deletes(const InvalidRun& run) {
         "there is no anomaly if `{}` marks a deleted row, as in `{}`; have `client.read` leave out "
         "such rows",
         shown(mark.first), shown(marked.front()->text));
+  }
+  return "";
+}
+
+// A live row may have a placeholder date in `deleted_at`.
+std::string explain_by_deletion_marks(const InvalidRun& run) {
+  if (run.record().plan.workload != "delete" || !run.responses().contains("read") ||
+      !run.shows_no_update()) {
+    return "";
+  }
+  const std::string answer = run.client().text("read_answer", run.client().text("answer", ""));
+  for (const SuccessResponse& read : run.responses().at("read")) {
+    const auto value = read.fields.find(answer);
+    if (value == read.fields.end() || !value->second.is_integer()) continue;
+    return fmt::format(
+        "every row that was read seemed to be marked as deleted, as in `{}`; have `client.read` "
+        "leave out deleted rows and that mark",
+        shown(read.text));
   }
   return "";
 }

@@ -19,6 +19,7 @@ TEST(ErrorBodies, a_deletion_time_may_be_a_number) {
   EXPECT_TRUE(reports_deleted_row(R"({"DeletedAt": {"Time": "2027-01-03", "Valid": true}})"));
   EXPECT_FALSE(reports_deleted_row(R"({"DeletedAt": {"Time": "0001-01-01", "Valid": false}})"));
   EXPECT_FALSE(reports_deleted_row(R"({"deleted_at": 0})"));
+  EXPECT_FALSE(reports_deleted_row(R"({"deleted": false, "deleted_at": "2038-01-19"})"));
   EXPECT_FALSE(reports_deleted_row(R"({"deleted_at": null})"));
 }
 
