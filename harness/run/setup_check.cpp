@@ -166,6 +166,8 @@ std::string general_advice(const std::string& error, const std::string& operatio
     return "Copy the request's `msg_id` into that field of the response.";
   if (operation == "count" && error_prefix(error) == "malformed reply")
     return "Return the counts in a field `counts`.";
+  if (says("expected an HTTP response"))
+    return "That port does not speak plain HTTP. Check the port, `client.protocol` and TLS.";
   if (says("compressed with")) {
     return "Add `Accept-Encoding = \"identity\"` to `client.headers`, or turn compression off.";
   }
@@ -260,6 +262,9 @@ std::string general_advice(const std::string& error, const std::string& operatio
   return "Check `client.protocol`, the port and the node's log.";
 }
 
+constexpr const char* own_host_advice =
+    "`client.command` names the client's own host, where no node runs; use {address} instead.";
+
 // Whether the client program is given a loopback address, and none of a node.
 bool aims_at_own_host(const Options& client) {
   const std::string command = fmt::format("{}", fmt::join(client.texts("command", {}), " "));
@@ -275,6 +280,8 @@ bool uses_templates(const Options& client) {
 
 std::string advice_on_error(const std::string& error, const std::string& operation,
                             const Options& client) {
+  if (aims_at_own_host(client) && strings::contains(strings::lower_case(error), "refused"))
+    return own_host_advice;
   const bool is_http = uses_templates(client);
   std::string advice = general_advice(error, operation, is_http);
   if (client.has("command"))
@@ -346,6 +353,12 @@ void SetupCheck::see(const Event& event, bool has_faults) {
 void SetupCheck::note_success(const Event& event, const Event& request) {
   if (!first_success_) first_success_ = event.time;
   Kind& kind = kinds_[request.f];
+  // The release of a free lock may succeed whatever it sends as the owner.
+  if (workload_ == "lock" && event.type == EventType::ok && kinds_.contains("release") &&
+      !kinds_.at("release").has_worked) {
+    if (request.f == "acquire") grants_.emplace(request.key, request.value);
+    if (!grants_.contains({request.key, request.value})) return;
+  }
   kind.has_succeeded = true;
   for (auto& [name, other] : kinds_) {
     other.is_suspect = other.is_suspect || (other.has_failed && !other.has_succeeded);
@@ -400,6 +413,7 @@ bool SetupCheck::shows_update(const Event& read) {
 void SetupCheck::note_failure(const Event& event, const Event& request, bool has_faults) {
   Kind& kind = kinds_[request.f];
   kind.has_failed = true;
+  if (!kind.has_succeeded) kind.last_failure = event;
   last_failed_kind_ = request.f;
   const FailureKind failure = kind_of_failure(event);
   if (!has_faults && failure == FailureKind::unavailable &&
@@ -482,12 +496,22 @@ bool SetupCheck::has_passed() const {
 std::string SetupCheck::what_is_missing() const {
   for (const auto& [name, kind] : kinds_) {
     if (kind.has_succeeded) continue;
-    return fmt::format("No `{}` request succeeded. Check the request and the logs.", name);
+    const Event& last = kind.last_failure;
+    const std::string logged =
+        folder_ == nullptr || !last.error ? "" : last_logged_error(folder_->path(), last.node);
+    return fmt::format(
+        "No `{}` request succeeded{}. Check the request, the logs and the addresses that services "
+        "are given.{}",
+        name, last.error ? "; the last ended with " + printable(error_for_users(*last.error)) : "",
+        logged.empty() ? "" : fmt::format(" {} logged: {}", last.node, logged));
   }
   if (!awaits_read_back()) return "";
-  return "No read returned anything that was written. Check that `client.read` and "
-         "`client.answer` lead to the same data as the update, and that every worker runs. If the "
-         "work only takes longer than this, go on with `faultrig run`, which waits for it.";
+  const bool has_workers = !workers_.empty() || !listening_workers_.empty();
+  return fmt::format(
+      "No read returned anything that was written. Check the names of the fields that the update "
+      "sends, {}that `client.read` and `client.answer` lead to the same data{}. If the work only "
+      "takes longer than this, go on with `faultrig run`, which waits for it.",
+      has_workers ? "" : "and ", has_workers ? ", and that every worker runs" : "");
 }
 
 bool SetupCheck::holds_faults(Time now) const {
@@ -601,8 +625,7 @@ void SetupCheck::reject_request(const Rejections& rejections) {
     if (!logged.empty()) advice += fmt::format(" The node logged: {}.", logged);
   }
   if (!first_success_ && aims_at_own_host(client_)) {
-    advice =
-        "`client.command` names the client's own host, where no node runs; use {address} instead.";
+    advice = own_host_advice;
   } else if (!is_evident(kinds_.at(last.f))) {
     advice += " If the system was still starting, raise --ready.";
   }

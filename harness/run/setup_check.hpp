@@ -14,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "checkers/history/event.hpp"
@@ -94,6 +95,7 @@ class SetupCheck {
     bool has_worked = false;  // an empty list does not show that its elements can be read
     bool is_suspect = false;  // it was rejected, or failed while another kind succeeded
     bool has_failed = false;
+    Event last_failure;  // before its first success
     Rejections rejections;
     // Statuses 502 to 504 may mean a slow start, so they count only if nothing ever works.
     Rejections gateway_errors;
@@ -148,7 +150,8 @@ class SetupCheck {
   std::vector<NodeName> listening_workers_;  // their port shows that they have started
   std::map<ProcessId, Event> in_flight_;
   std::set<NodeName> asked_nodes_;
-  std::set<Value> written_;  // until one of them has been read back
+  std::set<Value> written_;                                  // until one of them has been read back
+  std::set<std::pair<std::optional<Value>, Value>> grants_;  // locks with their owners
   std::optional<Time> began_, first_success_;
   bool has_program_responded_ = false;  // with an error
   Time next_poll_{};
