@@ -96,6 +96,12 @@ RunPlan control_plan(const Trial& trial, ControlKind control) {
   const Instruments instruments = instruments_of(record.plan);
   RunPlan plan = derived_plan(trial.request.plan.value_or(record.plan), "control");
   if (!confirms_liveness(plan)) own_backend_options(plan).set("confirm", true);
+  // The system is known to start, so a start that is slower this time must not cost the verdict.
+  const auto start = std::chrono::ceil<std::chrono::milliseconds>(record.ready.value_or(Time()));
+  if (4 * start > plan.ready && !record.simulation) {
+    plan.ready = 4 * start;
+    plan.given.emplace_back(&RunPlan::ready);
+  }
   if (record.ready && record.main_ended) {  // the run may have been cut short
     const Duration length = *record.main_ended - *record.ready + std::chrono::seconds(5);
     plan.duration = std::min(plan.duration, std::chrono::ceil<std::chrono::milliseconds>(length));

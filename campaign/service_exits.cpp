@@ -84,7 +84,9 @@ ControlResult ServiceExitControls::check(const Trial& trial, const RunPlan& plai
   if (const std::string why = why_unfinished(control); !why.empty()) {
     return {fmt::format("{} did not finish: {}", lead, why), std::string(checks::crashes)};
   }
-  if (const Verdict* const suspicion = suspicion_in(control.result.verdicts)) {
+  // The run's own suspicion is the clearer one.
+  if (const Verdict* const suspicion = suspicion_in(control.result.verdicts);
+      suspicion != nullptr && suspicion_in(trial.result.verdicts) == nullptr) {
     return {fmt::format("{} was unknown: {}{}", lead, suspicion->reasons.front(),
                         pointer_to_control(trial, control)),
             std::string(checks::crashes)};

@@ -191,10 +191,16 @@ void doubt_unclear_effects(std::span<const Operation> operations, const RunRecor
   const Operation& last_read = *reads.back();
   const std::set<Value> rows(last_read.output.as_list().begin(), last_read.output.as_list().end());
   const std::set<std::string> replays = forms_of_replays(attempts);
+  // A list that lacks acknowledged requests too, as one page does, has its own verdict.
+  const bool is_incomplete = std::ranges::any_of(attempts, [&](const auto& request) {
+    const Operation& first = *request.second.front();
+    return first.outcome == Outcome::ok && !rows.contains(request.first) &&
+           first.invoke_time + std::chrono::seconds(2) <= last_read.invoke_time;
+  });
   for (const auto& [element, adds] : attempts) {
     const Operation& last = *adds.back();
     const bool claims_effect =
-        is_declined_as_done(last) || replays.contains(form_of_response(last));
+        !is_incomplete && (is_declined_as_done(last) || replays.contains(form_of_response(last)));
     if (adds.size() == 1 || rows.contains(element) || !claims_effect ||
         last.invoke_time + std::chrono::seconds(2) > last_read.invoke_time) {
       continue;

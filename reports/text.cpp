@@ -100,12 +100,14 @@ std::string operations_table(const Report& report) {
 }
 
 // Every number as '#'.
+// Hexadecimal ones go too, such as the IDs of requests.
 std::string without_numbers(const std::string& text) {
   std::string plain;
-  for (const char letter : text) {
-    const bool is_digit = letter >= '0' && letter <= '9';
-    if (!is_digit) plain += letter;
-    if (is_digit && !plain.ends_with('#')) plain += '#';
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = text.find_first_not_of("0123456789abcdefABCDEF-", at);
+    const std::string run = text.substr(at, std::max(end, at + 1) - at);
+    plain += run.find_first_of("0123456789") == std::string::npos ? run : "#";
+    at += run.size();
   }
   return plain;
 }

@@ -414,7 +414,7 @@ void doubt_reused_etag(JudgedRun& run, const live::ClientRun& clients) {
                                   printable(clients.secrets.masked(clients.reused_etag), 200)));
 }
 
-void warn_of_blind_spots(JudgedRun& run) {
+void warn_of_blind_spots(JudgedRun& run, const Options& client) {
   const RunPlan& plan = run.record.plan;
   if (plan.has_own_nodes() && run.judgement.validity == Validity::valid) {
     warn_of_unused_nodes(run);
@@ -433,7 +433,7 @@ void warn_of_blind_spots(JudgedRun& run) {
   }
   if (plan.workload == "fencing") doubt_frozen_replica(run);
   if (plan.workload == "delete") return doubt_replaced_values(run);
-  if (plan.workload == "unique_ids") return doubt_composite_ids(run);
+  if (plan.workload == "unique_ids") return doubt_composite_ids(run, client);
   std::string warning = plan.workload == "bank"      ? blind_spot_of_bank(run)
                         : plan.workload == "counter" ? blind_spot_of_counter(run)
                                                      : blind_spot_of_queue(run);

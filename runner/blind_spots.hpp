@@ -10,7 +10,7 @@ namespace faultrig {
 // some kind of anomaly. A queue that lacks several elements although it had no faults becomes
 // unknown instead, and so do IDs that differ only in a timestamp, and one server
 // whose `delete` run ends with overwritten values.
-void warn_of_blind_spots(JudgedRun& run);
+void warn_of_blind_spots(JudgedRun& run, const Options& client);
 
 // Makes a valid run unknown if the rows that its last list left out may be duplicates: some element
 // has more of them than it had attempts that did not succeed. So it does if all work has failed.

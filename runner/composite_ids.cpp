@@ -66,10 +66,11 @@ bool may_hold_whole_id(const Value::Field& field) {
          strings::contains(strings::lower_case(field.first), "account");
 }
 
-// As in "ids.2".
+// As in "ids.2", "data.orderIds.2" or, for an `answer` that picks from a list, "rows.*.id.2".
 bool is_in_batch(const std::string& path) {
   const std::string_view list = strings::trim_end(path, digits);
-  return list == "ids." || list.ends_with(".ids.");
+  return list == "ids." || list.ends_with(".ids.") || list.ends_with("_ids.") ||
+         list.ends_with("Ids.") || (strings::contains(list, "*") && list.ends_with("id."));
 }
 
 // The words of a text, as the fields of an object. A time of day or a fraction is no part of an ID.
@@ -91,10 +92,12 @@ IdFields fields_of_text(const std::string& text) {
 
 }  // namespace
 
-void doubt_composite_ids(JudgedRun& run) {
+void doubt_composite_ids(JudgedRun& run, const Options& client) {
   constexpr std::size_t min_distinct = 10;  // with fewer, the ID is probably among the metadata
   const auto verdict = std::ranges::find(run.judgement.verdicts, "unique-ids", &Verdict::checker);
   if (verdict == run.judgement.verdicts.end()) return;
+  const std::string answer = client.text("generate_answer", client.text("answer", ""));
+  const std::string prefix = answer.empty() ? "" : answer + ".";
   std::set<Value> contents, whole_ids, batched;
   Value repeated, twice_batched;
   bool has_several_fields = false;
@@ -106,7 +109,7 @@ void doubt_composite_ids(JudgedRun& run) {
     IdFields fields = is_text ? fields_of_text(one.output.as_string()) : IdFields();
     if (!is_text) fields.add_parts(one.output, "");
     for (const auto& [path, id] : fields.content) {
-      if (is_in_batch(path) && !batched.insert(id).second) twice_batched = id;
+      if (is_in_batch(prefix + path) && !batched.insert(id).second) twice_batched = id;
     }
     has_several_fields = has_several_fields || fields.content.size() + fields.metadata > 1;
     const auto [content, is_new] = contents.emplace(fields.content);

@@ -7,6 +7,6 @@ namespace faultrig {
 
 // Makes a valid run unknown if two IDs are objects that differ only in metadata. Warns if IDs have
 // several fields, since any of them can hide a duplicate.
-void doubt_composite_ids(JudgedRun& run);
+void doubt_composite_ids(JudgedRun& run, const Options& client);
 
 }  // namespace faultrig

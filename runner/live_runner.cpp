@@ -218,7 +218,7 @@ class LiveRunner final : public InProcessRunner {
     warn_of_missing_dependencies(run, experiment.manifest);
     warn_of_unstarted_services(run, experiment.manifest);
     if (has_user_setup(plan, experiment.manifest)) note_missing_accounts(run);
-    warn_of_blind_spots(run);
+    warn_of_blind_spots(run, client);
     doubt_marked_rows(run, *clients);
     doubt_reused_etag(run, *clients);
     RunCosts& costs = *run.record.costs;

@@ -100,6 +100,15 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
     chapter.steps.emplace_back(fmt::format("The last earlier fault on {} was #{} {}.", first.node,
                                            last_fault->id, fault_clause(*last_fault)));
   }
+  // It may have damaged the data, whatever came after it.
+  const auto last_stop = std::find_if(last_fault, record.faults.rend(), [&](const auto& fault) {
+    return fault.took_effect && (fault.family == "kill" || fault.family == "power") &&
+           std::ranges::count(fault.targets, first.node) > 0;
+  });
+  if (last_stop != record.faults.rend() && last_stop != last_fault) {
+    chapter.steps.emplace_back(fmt::format("The last fault that stopped {} was #{} {}.", first.node,
+                                           last_stop->id, fault_clause(*last_stop)));
+  }
   for (const NodeRecord& node : record.nodes) {
     if (!has_exited || node.down_at_end.empty()) continue;
     chapter.steps.emplace_back(node.name + " was still down at the end of the run.");

@@ -266,6 +266,10 @@ TEST(Errors, AreCountedByWhatTheySay) {
             (std::vector<std::string>{"3 x b: had 7 (numbers vary)", "2 x a: no leader is known",
                                       "1 x " + std::string(70, 'c'), "and 1 with other errors"}));
   EXPECT_TRUE(frequent_errors({}).empty());
+  operations[1].error = "request 9f2c-ab01 failed";
+  operations[2].error = "request c4e7-50dd failed";
+  EXPECT_EQ(frequent_errors(std::span(operations).first(3)),
+            std::vector<std::string>{"2 x request 9f2c-ab01 failed (numbers vary)"});
 }
 
 TEST(Errors, AreToldWhereTooLittleSucceeded) {

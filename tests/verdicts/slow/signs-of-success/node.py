@@ -15,6 +15,9 @@ def route(method, path, item):
         return 201, b"Created"
     if path == "/code":
         return 201, {"code": 201}
+    if path == "/batch":
+        first = next(ids) * item
+        return 201, {"ids": [first, first + 1, first + 2]}
     if path == "/same":
         return 201, {"id": 7}
     if path in ("/login", "/id"):

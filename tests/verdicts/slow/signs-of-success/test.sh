@@ -22,3 +22,7 @@ run 1 zero -w unique_ids --set 'client.generate=POST /same'
 # IDs may have more digits than a double holds.
 run 0 zero -w unique_ids --set client.answer=id --set 'client.generate=POST /decimal 100000'
 run 1 zero -w unique_ids --set client.answer=id --set 'client.generate=POST /decimal 50'
+# Batches of three IDs overlap if they begin two apart.
+run 0 zero -w unique_ids --set client.answer=ids --set 'client.generate=POST /batch 3'
+run 2 zero -w unique_ids --set client.answer=ids --set 'client.generate=POST /batch 2'
+expect_output 'batches of IDs'
