@@ -201,6 +201,12 @@ std::string rejected_settings(const RunRecord& record, const TargetManifest& man
       if (line.empty() || line.starts_with(' ') || line.starts_with('\t')) continue;  // a stack
       if (lines_left-- == 0 || reports_connection(line)) break;
       if (was_work_seen && may_be_about_job(line)) continue;
+      if (!was_work_seen && strings::contains_any(line, {"No module named ", "Cannot find module ",
+                                                         "cannot load such file"})) {
+        return fmt::format(
+            "the worker {} lacks a module, so check how it is installed. It logged: {}", node.name,
+            printable(line));
+      }
       if (!rejection.matches_line(line) && !reports_rejected_login(line) &&
           !reports_default_address(line) && !reports_wrong_port(line, record, manifest))
         continue;

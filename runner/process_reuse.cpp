@@ -1,6 +1,9 @@
 #include "runner/process_reuse.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
 
 #include "live/stepped/stepped_target.hpp"
 
@@ -30,6 +33,23 @@ bool have_same_steps(const JudgedRun& one, const JudgedRun& other) {
   return one.record.simulation->digest == other.record.simulation->digest;
 }
 
+bool has_restarted_node(const JudgedRun& run) {
+  return std::ranges::any_of(run.record.faults, [](const FaultRecord& fault) {
+    return fault.took_effect && (fault.family == "kill" || fault.family == "power");
+  });
+}
+
+// Returns the run in new processes, if that differs from `run` and is deterministic.
+std::optional<JudgedRun> other_run_in_new_processes(const JudgedRun& run,
+                                                    const std::function<JudgedRun()>& repeat) {
+  const live::NewProcessScope new_processes;
+  JudgedRun control = repeat();
+  if (!is_complete(control) || have_same_steps(run, control)) return std::nullopt;
+  const JudgedRun again = repeat();
+  if (!is_complete(again) || !have_same_steps(control, again)) return std::nullopt;
+  return control;
+}
+
 }  // namespace
 
 JudgedRun ProcessReuseControl::simulate_checked(const ReadySimulation& simulation,
@@ -39,20 +59,24 @@ JudgedRun ProcessReuseControl::simulate_checked(const ReadySimulation& simulatio
   const bool began_with_reuse = pool.reuses();
   JudgedRun run = simulate(simulation, seed, extras);
   if (!began_with_reuse || extras.chooser != nullptr || !is_complete(run)) return run;
-  const SimulationExtras unobserved{.should_stop = extras.should_stop};
-  if (!pool.reuses()) return simulate(simulation, seed, unobserved);  // as another thread has found
 
-  if (has_cleared_reuse_ || !needs_control(run)) return run;
-  const live::NewProcessScope new_processes;
-  JudgedRun control = simulate(simulation, seed, unobserved);
-  if (is_complete(control) && !have_same_steps(run, control)) {
-    const JudgedRun again = simulate(simulation, seed, unobserved);
-    if (is_complete(again) && have_same_steps(control, again)) {
-      pool.stop_reuse();
-      return control;
-    }
+  const auto repeat = [&] {
+    return simulate(simulation, seed, {.should_stop = extras.should_stop});
+  };
+  std::optional<JudgedRun> corrected;
+  bool was_checked = false;
+  const auto check = [&] {
+    if (std::exchange(was_checked, true) || !pool.reuses()) return;
+    corrected = other_run_in_new_processes(run, repeat);
+    if (corrected) pool.stop_reuse();
+  };
+  if (has_restarted_node(run)) pool.check_reuse_once(check);
+  if (needs_control(run) && !has_checked_failure_) {
+    check();
+    has_checked_failure_ = true;
   }
-  has_cleared_reuse_ = true;
+  if (corrected) return *std::move(corrected);
+  if (!pool.reuses()) return repeat();  // as another thread has found
   return run;
 }
 

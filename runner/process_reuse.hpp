@@ -1,10 +1,10 @@
-// Rules out that a user's program fails only because simulations reuse its processes.
+// Rules out that a user's program fails or passes only because simulations reuse its processes.
 //
 // A reused process still has the global variables of an earlier node. So the first failed run is
-// repeated in new processes. If those agree with each other but not with that run, their result
-// counts, and the program's processes are never reused again.
+// repeated in new processes, and so is the program's first run that restarts a node. If those agree
+// with each other but not with that run, their result counts, and no process is reused again.
 //
-// Cost: one or two more runs in all, with a process for each start of a node.
+// Cost: one or two more runs for each of these, with a process for each start of a node.
 #pragma once
 
 #include <atomic>
@@ -22,7 +22,7 @@ class ProcessReuseControl {
                              const SimulationExtras& extras);
 
  private:
-  std::atomic<bool> has_cleared_reuse_ = false;  // a control has not blamed it
+  std::atomic<bool> has_checked_failure_ = false;
 };
 
 }  // namespace faultrig

@@ -163,7 +163,9 @@ class OneItem {
         const auto messages = [this] { return grading_.messages ? grading_.messages() : 0; };
         const std::uint64_t before = messages();
         looks[i] = look(seeds[from + i]);
-        looks[i]->messages += messages() - before;
+        // The run's count includes a node's messages to itself, and the thread's any control run.
+        if (traits_.is_simulated)
+          looks[i]->messages = std::min(looks[i]->messages, messages() - before);
       });
       for (const std::optional<SeedResult>& look : looks) {
         if (!look) is_out_of_time_ = true;
@@ -224,10 +226,8 @@ class OneItem {
     const Trial trial = trial_of(request);
     SeedResult look = seed_result_of(trial.run, item_);
     if (grading_.disk_bytes) look.disk_bytes = grading_.disk_bytes();
-    if (!traits_.is_simulated) {
-      look.disk_bytes = max_disk_usage_in(trial.folder, trial.run.record);
-      if (trial.run.record.messages) look.messages = trial.run.record.messages->nodes;
-    }
+    if (!traits_.is_simulated) look.disk_bytes = max_disk_usage_in(trial.folder, trial.run.record);
+    if (trial.run.record.messages) look.messages = trial.run.record.messages->nodes;
     look.logged = std::move(logged);
     if (is_slow(seed) && item_.guarantee == Guarantee::recovers && !look.failure.empty() &&
         !look.ends.any && !trial.run.record.interrupted) {

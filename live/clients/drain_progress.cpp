@@ -22,7 +22,7 @@ constexpr std::string_view between_names = " \t\r\n(),;.<>=!+-*/:\"`";
 
 // Without its schema and quotes.
 std::string bare_name(const std::string& table) {
-  const std::vector<std::string_view> parts = strings::words(table, between_names);
+  const std::vector<std::string_view> parts = strings::words(table, ".\"`");
   return parts.empty() ? "" : strings::lower_case(parts.back());
 }
 
@@ -100,25 +100,28 @@ bool names_retries_or_time(const std::string& sql, const std::vector<std::string
 std::set<std::string> names_in_comparisons(const std::string& text) {
   constexpr std::string_view boundaries[] = {"select", "from",  "where", "on",    "having", "and",
                                              "or",     "group", "order", "limit", ";"};
-  static const LogExpression order(R"((^|[^-<>@#])[<>]($|[^<>@]))"), inequality("<>|!=");
-  const auto may_mislead = [](const std::string& name) {
-    return is_retries_or_time(name) || name == "status" || name == "state";
-  };
+  static const LogExpression order(R"((^|[^-<>@#])[<>]($|[^<>@]))");
+  static const LogExpression inequality(R"((<>|!=|distinct from)\s*[a-z_"`(])");
+  static const LogExpression status(R"(\b(status|state)["`]?\s*[<>!])");
   std::set<std::string> found, names;
   std::string condition;  // without its strings
-  const std::string ended = text + " ;";
-  for (const std::string_view token : sql_tokens(ended, SqlDialect::postgres)) {
-    if (strings::is_among(token, boundaries)) {
-      const bool compares =
-          order.matches_line(condition) || (names.size() > 1 && inequality.matches_line(condition));
-      if (compares && std::ranges::none_of(names, may_mislead)) found.merge(names);
+  const std::string ended = text + "\n;";
+  for (const std::string_view token : sql_tokens(ended, dialect_by_quotes(text))) {
+    const bool is_operator = token == "from" && condition.ends_with("distinct ");
+    if (strings::is_among(token, boundaries) && !is_operator) {
+      const bool compares = order.matches_line(condition) || inequality.matches_line(condition);
+      if (compares && !status.matches_line(condition) &&
+          std::ranges::none_of(names, is_retries_or_time)) {
+        found.merge(names);
+      }
       names.clear();
       condition.clear();
-    } else if (!token.starts_with('\'')) {
-      condition += token;
-      const std::string name(strings::trim(token, "\"`"));
-      if (name.find_first_of("abcdefghijklmnopqrstuvwxyz") != name.npos) names.insert(name);
+      continue;
     }
+    const bool is_string = token.starts_with('\'');
+    const bool is_json_key = strings::trim(condition).ends_with("->>");
+    if (!is_string || is_json_key) names.emplace(strings::trim(token, "\"`'"));
+    condition += is_string ? "''" : token;
   }
   return found;
 }
@@ -126,9 +129,10 @@ std::set<std::string> names_in_comparisons(const std::string& text) {
 // What a query suggests about the columns that show its progress.
 struct ProgressSigns {
   std::vector<std::string> tables;
-  bool is_any_change = false;   // every column that the query names counts, whatever its type
-  bool has_times = false;       // so do its timestamps
-  std::set<std::string> names;  // of the columns that count, among other words
+  bool is_any_change = false;      // every column in `named` counts, and not only numeric ones
+  bool has_times = false;          // timestamps in `compared` count
+  std::set<std::string> named;     // empty unless the query has a total, a position or groups
+  std::set<std::string> compared;  // these count whatever their type
 };
 
 ProgressSigns progress_signs_of(const std::string& sql) {
@@ -148,13 +152,30 @@ ProgressSigns progress_signs_of(const std::string& sql) {
       position.matches_line(unquoted) || (!may_mislead && two_columns.matches_line(unquoted));
   signs.is_any_change = summarizes_rows(sql) && !may_mislead;
   signs.has_times = has_position && !may_mislead;
+  signs.compared = names_in_comparisons(text);
   if (signs.is_any_change || has_position || total.matches_line(text)) {
     for (const std::string_view name : strings::words(text, between_names))
-      signs.names.emplace(name);
-  } else {
-    signs.names = names_in_comparisons(text);
+      signs.named.emplace(name);
   }
   return signs;
+}
+
+// Returns a query with {0} for the column and {1} for its table, or null if it shows no progress.
+const char* summary_of_column(const std::string& name, const std::string& type,
+                              const ProgressSigns& signs, SqlDialect dialect) {
+  constexpr std::string_view numbers[] = {
+      "smallint", "mediumint", "int",   "integer", "bigint",          "numeric",
+      "decimal",  "real",      "float", "double",  "double precision"};
+  const bool is_compared = signs.compared.contains(name);
+  if (!is_compared && !signs.named.contains(name)) return nullptr;
+  if (strings::is_among(type, numbers)) return "(SELECT sum(t.{0}) FROM {1} AS t)";
+  if (!is_compared && !signs.is_any_change) return nullptr;
+  if (strings::contains(type, "time") && !signs.is_any_change) {
+    return signs.has_times ? "(SELECT min(t.{0}) FROM {1} AS t), (SELECT max(t.{0}) FROM {1} AS t)"
+                           : nullptr;
+  }
+  return dialect == SqlDialect::mysql ? "(SELECT sum(crc32(t.{0})) FROM {1} AS t)"
+                                      : "(SELECT sum(hashtext(t.{0}::text)) FROM {1} AS t)";
 }
 
 }  // namespace
@@ -204,7 +225,7 @@ std::string without_limit(const std::string& sql, SqlDialect dialect) {
 }
 
 bool hides_backlog(const std::string& sql, const Value::List& rows) {
-  static const LogExpression merges_rows(R"(\b(distinct|group|having|fetch)\b)");
+  static const LogExpression merges_rows(R"(\b(distinct|group\s+by|having|fetch)\b)");
   const std::string text = strings::lower_case(sql);
   // A limit that is not the query's last clause, as in a subquery. One of 1 picks a row instead.
   const LogExpression inner_limit(
@@ -257,27 +278,16 @@ std::string with_view_definitions(std::string sql, const Value::List& definition
 
 std::string watched_columns_query(const std::string& sql) {
   const ProgressSigns signs = progress_signs_of(sql);
-  if (signs.is_any_change) {
-    return fmt::format(
-        "SELECT table_name, column_name, 'any' FROM information_schema.columns WHERE "
-        "lower(table_name) IN ('{}')",
-        fmt::join(signs.tables, "', '"));
-  }
-  if (signs.names.empty()) return "";
+  if (signs.named.empty() && signs.compared.empty()) return "";
   return fmt::format(
-      "SELECT table_name, column_name, data_type FROM information_schema.columns WHERE "
-      "lower(table_name) IN "
-      "('{}') AND data_type IN ({}'smallint', 'int', 'integer', 'bigint', 'numeric', 'decimal', "
-      "'real', 'float', 'double', 'double precision')",
-      fmt::join(signs.tables, "', '"),
-      signs.has_times
-          ? "'timestamp', 'datetime', 'timestamp with time zone', 'timestamp without time zone', "
-          : "");
+      "SELECT table_name, column_name, {} FROM information_schema.columns WHERE "
+      "lower(table_name) IN ('{}')",
+      signs.is_any_change ? "'any'" : "data_type", fmt::join(signs.tables, "', '"));
 }
 
 std::string column_sums_query(const std::string& sql, const Value::List& columns,
                               SqlDialect dialect) {
-  const std::set<std::string> names = progress_signs_of(sql).names;
+  const ProgressSigns signs = progress_signs_of(sql);
   std::vector<std::string> sums;
   for (const std::string& table : watched_tables(sql)) {
     bool is_counted = false;
@@ -286,18 +296,13 @@ std::string column_sums_query(const std::string& sql, const Value::List& columns
       if (fields.size() < 2 || !std::ranges::all_of(fields, &Value::is_string)) continue;
       const std::string& column = fields[1].as_string();
       if (strings::lower_case(fields[0].as_string()) != bare_name(table)) continue;
-      const std::string type = fields.size() > 2 ? fields[2].as_string() : "";
+      const std::string type = fields.size() > 2 ? fields[2].as_string() : "int";
       if (type == "any" && !std::exchange(is_counted, true))
         sums.push_back(fmt::format("(SELECT count(*) FROM {})", table));
-      if (!names.contains(strings::lower_case(column))) continue;
-      const std::string quoted = '"' + column + '"';
-      const char* form = "(SELECT sum(t.{0}) FROM {1} AS t)";
-      if (strings::contains(type, "time")) {
-        form = "(SELECT min(t.{0}) FROM {1} AS t), (SELECT max(t.{0}) FROM {1} AS t)";
-      } else if (type == "any") {
-        form = dialect == SqlDialect::mysql ? "(SELECT sum(crc32(t.{0})) FROM {1} AS t)"
-                                            : "(SELECT sum(hashtext(t.{0}::text)) FROM {1} AS t)";
-      }
+      const char* const form = summary_of_column(strings::lower_case(column), type, signs, dialect);
+      if (form == nullptr) continue;
+      const std::string quoted =
+          fmt::format("{0}{1}{0}", dialect == SqlDialect::mysql ? '`' : '"', column);
       sums.push_back(
           fmt::format(fmt::runtime(form), strings::contains(sql, quoted) ? quoted : column, table));
     }

@@ -35,6 +35,7 @@ constexpr std::chrono::milliseconds invariant_interval{500}, invariant_timeout{5
 constexpr int max_rejections = 4;
 // Nobody waits for a worker to start, so its tables may come later still.
 constexpr int max_rejections_with_worker = 20;
+constexpr int max_failed_view_reads = 3;
 constexpr Duration column_sums_interval = std::chrono::seconds(5);
 constexpr Duration max_drain_time = std::chrono::minutes(10);
 
@@ -271,6 +272,7 @@ class SqlInvariantWatch final : public RunObserver {
     std::optional<Time> last_progress = {};
     bool hides_progress = false;  // no deadline is stated, and no result has shown a backlog's size
     std::multiset<Value> initial_rows = {};
+    int failed_view_reads = 0;
     std::string sql_with_views = {};             // empty until their definitions have been read
     std::optional<std::string> sums_query = {};  // see column_sums_query
     std::set<Value> sums = {};                   // all its results
@@ -419,9 +421,12 @@ class SqlInvariantWatch final : public RunObserver {
       return send(query, view_definitions_query(query.unlimited_sql),
                   [this, &query](const RpcResult& result) {
                     const Value* const rows = rows_of(result);
-                    if (rows == nullptr) return;
+                    if (rows == nullptr && ++query.failed_view_reads < max_failed_view_reads)
+                      return;
                     query.sql_with_views =
-                        with_view_definitions(query.unlimited_sql, rows->as_list());
+                        rows == nullptr
+                            ? query.unlimited_sql
+                            : with_view_definitions(query.unlimited_sql, rows->as_list());
                     query.sums_due = driver_->now();
                   });
     }

@@ -51,6 +51,11 @@ void ProgramPool::release(const ProgramCommand& command, const ProgramEnvironmen
   idle_[{command, environment}].push_back(std::move(process));
 }
 
+void ProgramPool::check_reuse_once(const std::function<void()>& check) {
+  const std::lock_guard lock(check_mutex_);
+  if (!std::exchange(is_reuse_checked_, true)) check();
+}
+
 void ProgramPool::run_start_jobs() {
   leave_shared_core();
   std::unique_lock lock(mutex_);

@@ -8,6 +8,7 @@
 
 #include <atomic>
 #include <condition_variable>
+#include <functional>
 #include <future>
 #include <map>
 #include <memory>
@@ -53,6 +54,8 @@ class ProgramPool {
   // Gives every later node an unused process.
   void stop_reuse() { reuses_ = false; }
   bool reuses() const { return reuses_; }
+  // Calls `check` unless that has been done for this pool. Other callers wait until it returns.
+  void check_reuse_once(const std::function<void()>& check);
 
   Timeouts& timeouts() { return timeouts_; }
 
@@ -69,6 +72,8 @@ class ProgramPool {
   ProgramProcess::Home home_;
   Timeouts timeouts_;
   std::atomic<bool> reuses_ = true;
+  std::mutex check_mutex_;  // is taken before mutex_
+  bool is_reuse_checked_ = false;
   std::mutex mutex_;
   std::condition_variable has_changed_;
   std::vector<StartJob> start_jobs_;

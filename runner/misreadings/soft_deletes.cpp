@@ -20,10 +20,10 @@ std::string explain_by_soft_deletes(const InvalidRun& run) {
     for (const auto& [path, value] : read.fields) {
       if (!strings::contains_any(
               strings::lower_case(path),
-              {"activ",  "abled",    "archiv",   "delet",    "remov",   "stat",  "visib",
-               "hidden", "trash",    "discard",  "live",     "valid",   "revok", "cancel",
-               "closed", "expired",  "purg",     "retired",  "suspend", "void",  "tomb",
-               "gone",   "obsolete", "withdraw", "terminat", "destroy"})) {
+              {"activ",    "abled",   "archiv",  "delet", "remov", "stat",   "visib",    "hidden",
+               "trash",    "discard", "live",    "valid", "revok", "cancel", "closed",   "expired",
+               "purg",     "retired", "suspend", "void",  "tomb",  "gone",   "obsolete", "withdraw",
+               "terminat", "destroy", "del_",    "_del",  "delfl", "isdel"})) {
         continue;
       }
       const bool is_time = value.to_string().find_first_of("23456789") != std::string::npos;

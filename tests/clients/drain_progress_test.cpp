@@ -75,7 +75,14 @@ TEST(DrainProgress, a_position_that_catches_up_is_watched) {
   }
   EXPECT_EQ(watched_columns_query("SELECT id FROM jobs WHERE due < current_timestamp"), "");
   const std::string by_time = "SELECT name FROM p WHERE upto < (SELECT max(created) FROM jobs)";
-  EXPECT_NE(watched_columns_query(by_time).find("'datetime'"), std::string::npos);
+  EXPECT_NE(watched_columns_query(by_time).find("data_type"), std::string::npos);
+  EXPECT_EQ(column_sums_query("SELECT seen FROM p WHERE pos < (SELECT max(id) FROM jobs)",
+                              {Value::list({"p", "seen", "datetime"})}),
+            "");
+  EXPECT_EQ(column_sums_query("SELECT 1 FROM q, p WHERE CAST(`state`->>'$.at' AS SIGNED) < head",
+                              {Value::list({"p", "state", "json"})}, SqlDialect::mysql),
+            "SELECT (SELECT sum(crc32(t.`state`)) FROM p AS t)");
+  EXPECT_EQ(watched_columns_query("SELECT id FROM p WHERE (data->>'attempts')::int < 5"), "");
   EXPECT_EQ(column_sums_query(by_time, {Value::list({"p", "upto", "datetime"})}),
             "SELECT (SELECT min(t.upto) FROM p AS t), (SELECT max(t.upto) FROM p AS t)");
 }

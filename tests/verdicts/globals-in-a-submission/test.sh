@@ -12,3 +12,4 @@ cp kit/faultrig.py work
 expect_exit 0 faultrig run ./target.toml --backend sim --duration 1s --faults none --seeds 1..3
 expect_exit 1 faultrig run --plan kill.toml --seed 1
 expect_output 'INVALID: counter'
+expect_exit 1 faultrig run --plan kill.toml --seeds 1..1

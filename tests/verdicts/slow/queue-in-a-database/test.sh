@@ -62,7 +62,10 @@ expect_output 'still returned'
 sed -i 's/"sleep", "600"/"sh", "-c", "echo password authentication failed; sleep 600"/' target.toml
 run 2 --settle 1s
 expect_output 'worker cannot use a service that it needs'
-sed -i 's/password authentication failed/getaddrinfo ENOTFOUND dbb/' target.toml
+sed -i 's/password authentication failed/No module named psycopg/' target.toml
+run 2 --settle 1s
+expect_output 'worker lacks a module'
+sed -i 's/No module named psycopg/getaddrinfo ENOTFOUND dbb/' target.toml
 run 2 --settle 1s
 sed -i 's/ENOTFOUND dbb/ENOTFOUND metrics.example.com/' target.toml
 run 1 --settle 1s
