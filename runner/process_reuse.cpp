@@ -39,13 +39,19 @@ bool has_restarted_node(const JudgedRun& run) {
   });
 }
 
-// Returns the run in new processes, if that differs from `run` and is deterministic.
+// Returns the run in new processes, if it is their reuse that made `run` differ from it. A failure
+// that shows only once has another cause, and must not be dropped.
 std::optional<JudgedRun> other_run_in_new_processes(const JudgedRun& run,
                                                     const std::function<JudgedRun()>& repeat) {
-  const live::NewProcessScope new_processes;
-  JudgedRun control = repeat();
+  const auto repeat_in_new_processes = [&] {
+    const live::NewProcessScope new_processes;
+    return repeat();
+  };
+  JudgedRun control = repeat_in_new_processes();
   if (!is_complete(control) || have_same_steps(run, control)) return std::nullopt;
-  const JudgedRun again = repeat();
+  const JudgedRun reused = repeat();
+  if (!is_complete(reused) || have_same_steps(reused, control)) return std::nullopt;
+  const JudgedRun again = repeat_in_new_processes();
   if (!is_complete(again) || !have_same_steps(control, again)) return std::nullopt;
   return control;
 }
