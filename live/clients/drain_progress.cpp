@@ -130,7 +130,7 @@ std::set<std::string> names_in_comparisons(const std::string& text) {
 struct ProgressSigns {
   std::vector<std::string> tables;
   bool is_any_change = false;      // every column in `named` counts, and not only numeric ones
-  bool has_times = false;          // timestamps in `compared` count
+  std::set<std::string> times;     // the timestamps among these count
   std::set<std::string> named;     // empty unless the query has a total, a position or groups
   std::set<std::string> compared;  // these count whatever their type
 };
@@ -151,7 +151,12 @@ ProgressSigns progress_signs_of(const std::string& sql) {
   const bool has_position =
       position.matches_line(unquoted) || (!may_mislead && two_columns.matches_line(unquoted));
   signs.is_any_change = summarizes_rows(sql) && !may_mislead;
-  signs.has_times = has_position && !may_mislead;
+  // A timestamp that is only selected may be a heartbeat.
+  if (has_position && !may_mislead) {
+    const std::string rest = text.substr(std::min(find_keyword(text, "from"), text.size()));
+    for (const std::string_view name : strings::words(rest, between_names))
+      signs.times.emplace(name);
+  }
   signs.compared = names_in_comparisons(text);
   if (signs.is_any_change || has_position || total.matches_line(text)) {
     for (const std::string_view name : strings::words(text, between_names))
@@ -169,11 +174,11 @@ const char* summary_of_column(const std::string& name, const std::string& type,
   const bool is_compared = signs.compared.contains(name);
   if (!is_compared && !signs.named.contains(name)) return nullptr;
   if (strings::is_among(type, numbers)) return "(SELECT sum(t.{0}) FROM {1} AS t)";
-  if (!is_compared && !signs.is_any_change) return nullptr;
   if (strings::contains(type, "time") && !signs.is_any_change) {
-    return signs.has_times ? "(SELECT min(t.{0}) FROM {1} AS t), (SELECT max(t.{0}) FROM {1} AS t)"
-                           : nullptr;
+    if (!signs.times.contains(name)) return nullptr;
+    return "(SELECT min(t.{0}) FROM {1} AS t), (SELECT max(t.{0}) FROM {1} AS t)";
   }
+  if (!is_compared && !signs.is_any_change) return nullptr;
   return dialect == SqlDialect::mysql ? "(SELECT sum(crc32(t.{0})) FROM {1} AS t)"
                                       : "(SELECT sum(hashtext(t.{0}::text)) FROM {1} AS t)";
 }

@@ -76,6 +76,9 @@ TEST(DrainProgress, a_position_that_catches_up_is_watched) {
   EXPECT_EQ(watched_columns_query("SELECT id FROM jobs WHERE due < current_timestamp"), "");
   const std::string by_time = "SELECT name FROM p WHERE upto < (SELECT max(created) FROM jobs)";
   EXPECT_NE(watched_columns_query(by_time).find("data_type"), std::string::npos);
+  EXPECT_EQ(column_sums_query(by_time, {Value::list({"jobs", "created", "datetime"})}),
+            "SELECT (SELECT min(t.created) FROM jobs AS t), "
+            "(SELECT max(t.created) FROM jobs AS t)");
   EXPECT_EQ(column_sums_query("SELECT seen FROM p WHERE pos < (SELECT max(id) FROM jobs)",
                               {Value::list({"p", "seen", "datetime"})}),
             "");
