@@ -49,10 +49,20 @@ std::optional<JudgedRun> other_run_in_new_processes(const JudgedRun& run,
   };
   JudgedRun control = repeat_in_new_processes();
   if (!is_complete(control) || have_same_steps(run, control)) return std::nullopt;
-  const JudgedRun reused = repeat();
-  if (!is_complete(reused) || have_same_steps(reused, control)) return std::nullopt;
-  const JudgedRun again = repeat_in_new_processes();
-  if (!is_complete(again) || !have_same_steps(control, again)) return std::nullopt;
+  // A process may serve other nodes before it meets its own state again.
+  constexpr int max_repeats = 8;
+  int repeats = 0;
+  for (bool differs = false; !differs;) {
+    if (++repeats > max_repeats) return std::nullopt;
+    const JudgedRun reused = repeat();
+    if (!is_complete(reused)) return std::nullopt;
+    differs = !have_same_steps(reused, control);
+  }
+  // A nondeterministic program gets as many chances to differ in new processes.
+  for (; repeats > 0; --repeats) {
+    const JudgedRun again = repeat_in_new_processes();
+    if (!is_complete(again) || !have_same_steps(control, again)) return std::nullopt;
+  }
   return control;
 }
 

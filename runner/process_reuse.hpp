@@ -2,10 +2,10 @@
 //
 // A reused process still has the global variables of an earlier node. So the first failed run is
 // repeated in new processes, and so is the program's first run that restarts a node. If those agree
-// with each other but never with reused ones, their result counts, and no process is reused again.
+// with each other but not with reused ones, their result counts, and no process is reused again.
 //
-// Cost: one more run for each of these, or three if it differs, with a process for each start of a
-// node.
+// Cost: one more run for each of these, with a process for each start of a node. If that run
+// differs, a few more follow, and at most 16.
 #pragma once
 
 #include <atomic>
