@@ -462,6 +462,10 @@ std::vector<Trial> ControlRuns::review_hidden_bugs(Trial& trial) {
       trial, plain, manifest,
       checked_controls(runner_, trial, cancellation_, "a service exited during the faults")));
   if (!runs.empty() || cancellation_.is_requested()) return runs;
+  runs = apply_after_review(repeated_times_.check(
+      trial, plain, manifest,
+      checked_controls(runner_, trial, cancellation_, "IDs may come from the wall clock")));
+  if (!runs.empty() || cancellation_.is_requested()) return runs;
   return apply_result(masked_losses_.check(trial, plain, links_between_services(manifest, record),
                                            checked_controls(runner_, trial, cancellation_,
                                                             "this run may hide losses")),

@@ -17,8 +17,8 @@
 // Updates that are missing get the control runs of missing_work.hpp first, with or without an
 // instrument.
 //
-// A run without a finding may need the control runs of discarded_data.hpp, service_exits.hpp and
-// masked_losses.hpp.
+// A run without a finding may need the control runs of discarded_data.hpp, service_exits.hpp,
+// repeated_times.hpp and masked_losses.hpp.
 //
 // Cost: one run for a finding that recurs readily and at most nine for any other, once a campaign.
 #pragma once
@@ -35,6 +35,7 @@
 #include "campaign/discarded_data.hpp"
 #include "campaign/masked_losses.hpp"
 #include "campaign/missing_work.hpp"
+#include "campaign/repeated_times.hpp"
 #include "campaign/service_exits.hpp"
 #include "campaign/suspect_checks.hpp"
 #include "runner/runner.hpp"
@@ -124,6 +125,7 @@ class ControlRuns {
   MissingWorkControls missing_work_;
   DiscardedDataControls discarded_data_;
   ServiceExitControls service_exits_;
+  RepeatedTimeControl repeated_times_;
   MaskedLossControls masked_losses_;
   mutable std::mutex mutex_;  // guards the members below; findings are keyed by `failure_of`'s name
   std::condition_variable case_closed_;

@@ -1,0 +1,8 @@
+# shellcheck shell=bash
+# This seed's only clock fault is a drift, so only the control run makes a time repeat.
+require python3
+run=(faultrig run ./target.toml --duration 6s --rate 50 --seed 7)
+expect_exit 1 "${run[@]}" --faults clock
+expect_output 'control run that sets the clocks back'
+expect_exit 0 "${run[@]}" --faults clock --set 'client.generate=POST /refuses'
+expect_exit 0 "${run[@]}" --faults clock-drift
