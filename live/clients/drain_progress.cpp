@@ -264,8 +264,8 @@ std::string unmerged_count_query(const std::string& sql, SqlDialect dialect) {
 }
 
 std::string view_definitions_query(const std::string& sql) {
-  std::vector<std::string> tables;
-  for (const std::string& table : named_tables(sql)) tables.push_back(bare_name(table));
+  std::set<std::string> tables;
+  for (const std::string& table : named_tables(sql)) tables.insert(bare_name(table));
   return fmt::format(
       "SELECT view_definition FROM information_schema.views WHERE lower(table_name) IN ('{}') AND "
       "table_schema NOT IN ('information_schema', 'pg_catalog', 'sys')",

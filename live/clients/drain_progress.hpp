@@ -53,7 +53,7 @@ bool hides_backlog(const std::string& sql, const Value::List& rows);
 // string if `sql` does not merge rows, or filters the groups.
 std::string unmerged_count_query(const std::string& sql, SqlDialect dialect);
 
-// Returns a query for the definitions of the views that `sql` names.
+// Returns a query for the definitions of the views that `sql` names, in whatever order.
 std::string view_definitions_query(const std::string& sql);
 // Appends the result of that query, for the two functions below.
 std::string with_view_definitions(std::string sql, const Value::List& definitions);

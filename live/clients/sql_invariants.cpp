@@ -273,7 +273,8 @@ class SqlInvariantWatch final : public RunObserver {
     bool hides_progress = false;  // no deadline is stated, and no result has shown a backlog's size
     std::multiset<Value> initial_rows = {};
     int failed_view_reads = 0;
-    std::string sql_with_views = {};             // empty until their definitions have been read
+    bool knows_views = false;
+    std::string sql_with_views = {};             // has the definitions that were read so far
     std::optional<std::string> sums_query = {};  // see column_sums_query
     std::set<Value> sums = {};                   // all its results
     Time sums_due{};
@@ -415,21 +416,23 @@ class SqlInvariantWatch final : public RunObserver {
     });
   }
 
+  // Each read reaches one more level of nested views.
+  void read_views(Query& query) {
+    if (query.sql_with_views.empty()) query.sql_with_views = query.unlimited_sql;
+    const std::string sql = view_definitions_query(query.sql_with_views);
+    send(query, sql, [this, &query, sql](const RpcResult& result) {
+      const Value* const rows = rows_of(result);
+      if (rows == nullptr && ++query.failed_view_reads < max_failed_view_reads) return;
+      if (rows != nullptr)
+        query.sql_with_views = with_view_definitions(query.unlimited_sql, rows->as_list());
+      query.knows_views = view_definitions_query(query.sql_with_views) == sql;
+      query.sums_due = driver_->now();
+    });
+  }
+
   void watch_column_sums(Query& query) {
     query.sums_due = driver_->now() + column_sums_interval;
-    if (query.sql_with_views.empty()) {
-      return send(query, view_definitions_query(query.unlimited_sql),
-                  [this, &query](const RpcResult& result) {
-                    const Value* const rows = rows_of(result);
-                    if (rows == nullptr && ++query.failed_view_reads < max_failed_view_reads)
-                      return;
-                    query.sql_with_views =
-                        rows == nullptr
-                            ? query.unlimited_sql
-                            : with_view_definitions(query.unlimited_sql, rows->as_list());
-                    query.sums_due = driver_->now();
-                  });
-    }
+    if (!query.knows_views) return read_views(query);
     const std::string sql = query.sums_query.value_or(watched_columns_query(query.sql_with_views));
     if (sql.empty()) {
       query.sums_query = "";
