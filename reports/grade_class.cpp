@@ -111,6 +111,7 @@ std::string class_chapter(const Grade& grade, std::size_t number) {
 struct SharedMistake {
   std::string finding, item, says;
   std::vector<std::string> submissions;
+  bool has_other_texts = false;  // `says` is that of the first submission
 };
 
 // The most frequent first: what a lecture should come back to.
@@ -126,7 +127,12 @@ std::vector<SharedMistake> shared_mistakes(const std::vector<Grade>& grades) {
         at = all.insert(at, {item.finding, item.id, item.mistake, {}});
       }
       at->submissions.push_back(grade.submission);
+      at->has_other_texts = at->has_other_texts || item.mistake != at->says;
     }
+  }
+  for (SharedMistake& one : all) {
+    if (one.has_other_texts && !one.says.empty())
+      one.says = fmt::format("For {}: {}", one.submissions.front(), one.says);
   }
   std::ranges::stable_sort(all, std::greater<>(),
                            [](const SharedMistake& one) { return one.submissions.size(); });

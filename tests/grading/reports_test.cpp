@@ -110,6 +110,8 @@ TEST(Grades, say_who_shares_a_mistake) {
             "partition,linearizable: stale read,2,ada bob,Somebody answered from memory.\r\n"
             "partition,too slow,1,carol,Somebody answered from memory.\r\n");
   EXPECT_NE(grades_html({ada, bob}).find("ada, bob"), std::string::npos);
+  bob.items[0].mistake = "A follower served the read.";
+  EXPECT_NE(mistakes_csv({ada, bob}).find("For ada: Somebody"), std::string::npos);
 }
 
 TEST(Grades, say_how_much_was_judged) {
