@@ -226,7 +226,7 @@ ControlResult MaskedLossControls::check_deleted_values(const Trial& trial, RunPl
                                                        const MakeControlRun& make) {
   const RunRecord& record = trial.run.record;
   const auto restarts = [](const FaultRecord& fault) {
-    return fault.took_effect && (fault.family == "kill" || fault.family == "power");
+    return fault.took_effect && fault.kills_nodes();
   };
   if (plan.workload != "delete" || trial.result.validity != Validity::valid ||
       is_scripted(record.plan) || !plan.workload_script.empty() ||

@@ -55,8 +55,7 @@ Duration longest_with_majority(std::span<const FaultRecord> faults, const Names&
                                Duration startup) {
   const auto end_of_damage = [&](const FaultRecord& fault) {
     if (!fault.ended) return Time::max();
-    return fault.family == "kill" || fault.family == "power" ? *fault.ended + startup
-                                                             : *fault.ended;
+    return fault.kills_nodes() ? *fault.ended + startup : *fault.ended;
   };
   std::set<Time> changes = {end};
   for (const FaultRecord& fault : faults) {

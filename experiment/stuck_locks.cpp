@@ -125,8 +125,7 @@ class WatchedLock {
       return false;
     }
     return std::ranges::any_of(record_.faults, [&](const FaultRecord& fault) {
-      return fault.took_effect && (fault.family == "kill" || fault.family == "power") &&
-             fault.started < refusals_.last &&
+      return fault.took_effect && fault.kills_nodes() && fault.started < refusals_.last &&
              fault.ended.value_or(Time::max()) > first_release_->invoke_time;
     });
   }

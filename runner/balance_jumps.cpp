@@ -75,7 +75,7 @@ std::string describe_jump_at_restart(const JudgedRun& run) {
     for (const FaultRecord& fault : run.record.faults) {
       if (!fault.took_effect || fault.started > read.complete_time) continue;
       const Time ended = fault.ended.value_or(Time::max());
-      const bool restarts = fault.family == "kill" || fault.family == "power";
+      const bool restarts = fault.kills_nodes();
       has_restart = has_restart || (restarts && ended >= before->invoke_time);
       has_fault = has_fault || (!restarts && ended >= before->invoke_time - max_delay);
     }

@@ -35,7 +35,7 @@ bool have_same_steps(const JudgedRun& one, const JudgedRun& other) {
 
 bool has_restarted_node(const JudgedRun& run) {
   return std::ranges::any_of(run.record.faults, [](const FaultRecord& fault) {
-    return fault.took_effect && (fault.family == "kill" || fault.family == "power");
+    return fault.took_effect && fault.kills_nodes();
   });
 }
 

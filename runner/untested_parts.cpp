@@ -30,7 +30,7 @@ void note_watch_for_duplicates(RunRecord& record) {
 void note_unkilled_services(RunRecord& record, const TargetManifest& manifest) {
   std::vector<NodeName> killed;
   for (const FaultRecord& fault : record.faults) {
-    if (fault.took_effect && (fault.family == "kill" || fault.family == "power"))
+    if (fault.took_effect && fault.kills_nodes())
       killed.insert(killed.end(), fault.targets.begin(), fault.targets.end());
   }
   if (killed.empty() || is_scripted(record.plan)) return;

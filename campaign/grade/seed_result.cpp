@@ -128,7 +128,7 @@ bool has_failed_to_restart(const JudgedRun& run) {
   return std::ranges::any_of(record.crashes->distinct, [&](const Crash& crash) {
     const auto node = std::ranges::find(record.nodes, crash.node, &NodeRecord::name);
     const auto has_restarted_it = [&](const FaultRecord& fault) {
-      return (fault.family == "kill" || fault.family == "power") && fault.started <= crash.at &&
+      return fault.kills_nodes() && fault.started <= crash.at &&
              strings::is_among(crash.node, fault.targets);
     };
     return node != record.nodes.end() && !node->down_at_end.empty() && node->end_causes.empty() &&

@@ -55,6 +55,8 @@ struct FaultRecord {
   // empty. `kind` is then what really happened, such as "kill-one" for "kill-leader".
   std::string asked_kind = {};
   std::vector<LostReply> lost_replies = {};
+
+  bool kills_nodes() const { return family == "kill" || family == "power"; }
 };
 
 // A file operation at which the fault `crash-point` can kill a node. The counts cover all nodes.

@@ -422,8 +422,7 @@ std::string missing_long_faults(const RunRecord& record) {
   for (const FaultRecord& fault : record.faults) {
     const Duration length = fault.ended.value_or(fault.started) - fault.started;
     if (!fault.took_effect) continue;
-    if (fault.family == "kill" || fault.family == "power" || fault.kind == "link-cut")
-      outage = std::max(outage, length);
+    if (fault.kills_nodes() || fault.kind == "link-cut") outage = std::max(outage, length);
     if (fault.family == "pause" && fault.kind != "stall") pause = std::max(pause, length);
   }
   std::vector<std::string> missing;

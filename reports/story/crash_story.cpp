@@ -102,7 +102,7 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
   }
   // It may have damaged the data, whatever came after it.
   const auto last_stop = std::find_if(last_fault, record.faults.rend(), [&](const auto& fault) {
-    return fault.took_effect && (fault.family == "kill" || fault.family == "power") &&
+    return fault.took_effect && fault.kills_nodes() &&
            std::ranges::count(fault.targets, first.node) > 0;
   });
   if (last_stop != record.faults.rend() && last_stop != last_fault) {

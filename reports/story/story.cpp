@@ -75,7 +75,7 @@ void add_restarts_between(const BrokenInvariant& broken, const RunRecord& record
     const bool is_on_node = std::ranges::count(fault.targets, first.node) > 0 ||
                             std::ranges::count(fault.targets, last.node) > 0;
     if (kind == nullptr || !fault.took_effect || !is_between || !is_on_node) continue;
-    if (!kind->holds_down && fault.family != "kill" && fault.family != "power") continue;
+    if (!kind->holds_down && !fault.kills_nodes()) continue;
     restarts.emplace_back(fmt::format("Then {} (fault #{}).", fault_clause(fault), fault.id));
   }
   keep_first(max_restarts, restarts);
