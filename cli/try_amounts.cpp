@@ -11,8 +11,7 @@ void BalanceComparison::on_event(const Event& event) {
     transfer_ = event.value;
     ledger_.note_sent(transfer_);
   } else if (event.f == "transfer" && event.type != EventType::info) {
-    ledger_.note_outcome(transfer_, event.type == EventType::ok ? Outcome::ok : Outcome::fail,
-                         false);
+    ledger_.note_outcome(transfer_, event.type == EventType::ok ? Outcome::ok : Outcome::fail);
   } else if (event.f == "read" && event.type == EventType::ok && event.value.is_map()) {
     const auto is_whole = [](const auto& account) { return account.second.is_integer(); };
     if (!std::ranges::all_of(event.value.as_map(), is_whole)) {

@@ -96,8 +96,7 @@ class LedgerCodec final : public ForwardingCodec {
   Completion reply(const Invocation& invocation, const Value& body) const override {
     Completion completion = ForwardingCodec::reply(invocation, body);
     if (invocation.f == "transfer") {
-      ledger_->note_outcome(invocation.value, completion.outcome,
-                            is_declined_transfer(completion.outcome, completion.error));
+      ledger_->note_outcome(invocation.value, completion.outcome, completion.error);
     } else if (completion.outcome == Outcome::ok) {
       Value::Map balances = completion.value.as_map();
       for (auto& [account, balance] : balances) balance = as_amount_if_possible(balance);
@@ -118,7 +117,7 @@ OnEvent::Listener note_unsent_transfers(std::shared_ptr<Ledger> ledger) {
     if (event.type == EventType::invoke) last_inputs[happened.worker] = event.value;
     if (event.f == "transfer" && event.type == EventType::fail &&
         transport_failure_of(event.error.value_or(""))) {
-      ledger->note_outcome(last_inputs[happened.worker], Outcome::fail, false);
+      ledger->note_outcome(last_inputs[happened.worker], Outcome::fail);
     }
   };
 }

@@ -52,6 +52,14 @@ std::string describe_wrong_amounts(const History& history) {
       wrong, example);
 }
 
+// Requires a declined transfer. Outside HTTP, `precondition-failed` has no other meaning.
+bool names_lack_of_funds(const std::string& error) {
+  const std::string text = strings::lower_case(error.substr(0, error.find("\\nCONTEXT:")));
+  return (text.starts_with("precondition-failed") && !strings::contains(text, "status ")) ||
+         strings::contains_any(text, {"status 402", "insufficient", "funds", "balance",
+                                      "not enough", "overdra", "unsigned value"});
+}
+
 }  // namespace
 
 Ledger::Flow& Ledger::flow_of(const Value& transfer) {
@@ -85,8 +93,8 @@ void Ledger::note_sent(const Value& transfer) {
       may_have_lacked_funds_ || first + (min_changes_[from] -= amount) < margin * max_amount_;
 }
 
-void Ledger::note_outcome(const Value& transfer, Outcome outcome, bool is_declined) {
-  has_declined_ = has_declined_ || is_declined;
+void Ledger::note_outcome(const Value& transfer, Outcome outcome,
+                          const std::optional<std::string>& error) {
   if (outcome == Outcome::info) return;
   Flow& flow = flow_of(transfer);
   const std::int64_t amount = transfer.integer_or("amount", 0);
@@ -94,15 +102,29 @@ void Ledger::note_outcome(const Value& transfer, Outcome outcome, bool is_declin
   if (outcome == Outcome::ok) {
     flow.certain += amount;
     ++acknowledged_;
+    max_acknowledged_amount_ = std::max(max_acknowledged_amount_, amount);
   }
   const std::int64_t from = transfer.integer_or("from", 0);
   const auto shows_funds = [&](RecentRead& read) {
     return read.balances.integer_or(std::to_string(from), 0) - read.debits[from] >= max_amount_;
   };
-  if (outcome == Outcome::ok && !std::ranges::all_of(recent_reads_, shows_funds)) {
-    flow.unfunded += amount;
+  const bool had_funds = std::ranges::all_of(recent_reads_, shows_funds);
+  if (outcome == Outcome::ok && !had_funds) flow.unfunded += amount;
+  if (is_declined_transfer(outcome, error)) {
+    has_declined_for_funds_ = has_declined_for_funds_ || names_lack_of_funds(error.value_or(""));
+    ++other_declines_.count;
+    other_declines_.with_funds += had_funds ? 1 : 0;
+    other_declines_.min_amount = std::min(other_declines_.min_amount, amount);
   }
   min_changes_[transfer.integer_or(outcome == Outcome::ok ? "to" : "from", 0)] += amount;
+}
+
+bool Ledger::may_have_ignored_some() const {
+  constexpr std::int64_t declines_per_stale_read = 10;
+  const bool do_declines_follow_funds =
+      other_declines_.min_amount <= max_acknowledged_amount_ &&
+      other_declines_.with_funds * declines_per_stale_read <= other_declines_.count;
+  return may_have_lacked_funds_ && !has_declined_for_funds_ && !do_declines_follow_funds;
 }
 
 Ledger Ledger::with_funded_transfers() const {
@@ -219,8 +241,7 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
     if (operation.f != "transfer" || operation.invoked_at > finals_end) continue;
     ledger.note_sent(operation.input);
     if (operation.outcome == Outcome::ok && operation.completed_at > finals_begin) continue;
-    ledger.note_outcome(operation.input, operation.outcome,
-                        is_declined_transfer(operation.outcome, operation.error));
+    ledger.note_outcome(operation.input, operation.outcome, operation.error);
     if (operation.outcome == Outcome::ok) ++acknowledged;
   }
   if (!ledger.has_initial_balances() || final_reads.empty() || acknowledged == 0) return verdict;

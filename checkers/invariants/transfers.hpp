@@ -26,13 +26,14 @@ class Ledger {
   // Records the invocation of a transfer {from, to, amount}, which may take effect from now on.
   void note_sent(const Value& transfer);
   // Makes a sent transfer certain if it is ok, and cancels it if it failed; an info stays possible.
-  void note_outcome(const Value& transfer, Outcome outcome, bool is_declined);
+  void note_outcome(const Value& transfer, Outcome outcome,
+                    const std::optional<std::string>& error = {});
 
   bool has_initial_balances() const { return initial_.has_value(); }
   // Returns whether the bank may have acknowledged and ignored transfers without funds, as some do.
-  // That is ruled out if it has declined a transfer, or no source could have fallen below 20 times
-  // the largest amount so far.
-  bool may_have_ignored_some() const { return may_have_lacked_funds_ && !has_declined_; }
+  // That is ruled out if it has declined a transfer for lack of funds, or no source could have
+  // fallen below 20 times the largest amount so far.
+  bool may_have_ignored_some() const;
   // Returns a copy in which an acknowledged transfer is certain only if the last two different
   // reads before it showed ample funds. Most others are too, if frequent reads never showed a
   // shortage. Reads may be stale, so a contradiction in that copy is no proof.
@@ -75,8 +76,12 @@ class Ledger {
   std::array<RecentRead, 2> recent_reads_;
   std::int64_t snapshots_ = 0, acknowledged_ = 0;  // reads with new balances; transfers
   std::int64_t lowest_balance_ = INT64_MAX;        // of any read
-  std::int64_t max_amount_ = 0;
-  bool has_declined_ = false, may_have_lacked_funds_ = false;
+  std::int64_t max_amount_ = 0, max_acknowledged_amount_ = 0;
+  // Declines that do not name a lack of funds. A limit or a frozen account may be their reason.
+  struct {
+    std::int64_t count = 0, with_funds = 0, min_amount = INT64_MAX;
+  } other_declines_;
+  bool has_declined_for_funds_ = false, may_have_lacked_funds_ = false;
 };
 
 // Returns whether the bank explicitly declined the transfer, for example for lack of funds.

@@ -132,6 +132,25 @@ bool reports_lack_of_funds(const std::string& text) {
   });
 }
 
+bool may_report_transfer(const std::string& text) {
+  static const LogExpression success(
+      R"(\b(done|success|successful|successfully|succeeded|completed?|transferred|sent|ok)\b)");
+  static const LogExpression negation(R"(\b(not|cannot|no|never|unable)\b|n't|fail|declin)");
+  const auto claims_success = [](const std::string& name, const Value& value) {
+    return (name == "ok" || name == "success") && value == Value(true);
+  };
+  const bool has_flag = has_body_field(text, claims_success);
+  return has_body_field(text, [&](const std::string&, const Value& value) {
+    if (!value.is_string() || !strings::contains_any(value.as_string(), {"insuffic", "enough"}))
+      return false;
+    const std::string& message = value.as_string();
+    const std::string start = message.substr(0, message.find_first_of(".,;:!("));
+    const bool has_other_clause = !strings::contains_any(start, {"insuffic", "enough"});
+    return has_other_clause && !negation.matches_line(start) &&
+           (has_flag || success.matches_line(start));
+  });
+}
+
 bool reports_errors(const std::string& text) {
   if (!strings::contains_any(text, {"\"error", "[false,"})) return false;
   try {

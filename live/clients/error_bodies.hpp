@@ -29,6 +29,8 @@ bool has_only_key(const std::string& text);
 bool reports_deleted_row(const std::string& text, const std::string& path = "");
 // Matches a code such as "insufficient_funds", unless it is the name of a field.
 bool reports_lack_of_funds(const std::string& text);
+// Whether such a text follows a success, as in "Done. Not enough money for another transfer."
+bool may_report_transfer(const std::string& text);
 
 // Matches text that contains "duplicate", "already" or "exists".
 bool mentions_duplicate(const std::string& text);

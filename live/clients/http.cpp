@@ -380,7 +380,9 @@ class HttpConversation final : public ProtocolSession {
     }
     if (meaning != ResponseClass::done) return rejection(error_of(meaning), answer);
     if (type == "transfer" && reports_lack_of_funds(answer.body)) {
-      return rejection(ErrorCode::precondition_failed, answer);
+      return rejection(
+          may_report_transfer(answer.body) ? ErrorCode::crash : ErrorCode::precondition_failed,
+          answer);
     }
     const bool redirects_to_error =
         answer.status / 100 == 3 &&

@@ -200,6 +200,10 @@ TEST(ErrorBodies, marks_about_something_else_do_not_count) {
   EXPECT_FALSE(reports_lack_of_funds(R"({"status": "posted", "next": "insufficient funds"})"));
   EXPECT_FALSE(reports_lack_of_funds(R"({"fee": {"reason": "waived: insufficient balance"}})"));
   EXPECT_TRUE(reports_lack_of_funds(R"({"message": "insufficient funds"})"));
+  EXPECT_TRUE(may_report_transfer(R"({"message": "Transfer done. Not enough money for more."})"));
+  EXPECT_TRUE(may_report_transfer(R"({"ok": true, "text": "Moved 5; insufficient funds left"})"));
+  EXPECT_FALSE(may_report_transfer(R"({"ok": true, "result": "insufficient_funds"})"));
+  EXPECT_FALSE(may_report_transfer(R"({"ok": true, "text": "Not sent: insufficient funds"})"));
   EXPECT_EQ(without_failed_attempts(R"([{"node":{"n":1,"status":"failed"}},{"node":{"n":1}}])",
                                     "*.node.n"),
             R"([{"node":{"n":1}}])");

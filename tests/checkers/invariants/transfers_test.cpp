@@ -21,10 +21,11 @@ class Bank {
     balances_.at(static_cast<std::size_t>(to)) += times * amount;
     record(from, to, amount, outcome);
   }
-  void record(int from, int to, std::int64_t amount, Outcome outcome) {
+  void record(int from, int to, std::int64_t amount, Outcome outcome,
+              const char* error = "precondition-failed") {
     Operation& operation =
         append("transfer", Value::map({{"amount", amount}, {"from", from}, {"to", to}}), outcome);
-    if (outcome == Outcome::fail) operation.error = "precondition-failed";
+    if (outcome == Outcome::fail) operation.error = error;
   }
   void move(std::size_t from, std::size_t to, std::int64_t amount) {
     balances_.at(from) -= amount;
@@ -154,6 +155,23 @@ TEST(Transfers, a_bank_with_plenty_of_money_ignores_none) {
   bank.transfer(2, 0, 5, Outcome::ok, 0);
   bank.read();
   EXPECT_EQ(bank.check(false).validity, Validity::invalid);
+}
+
+TEST(Transfers, a_decline_for_another_reason_does_not_rule_out_ignored_transfers) {
+  const auto verdict_after = [](int from, std::int64_t amount, const char* error) {
+    Bank bank;
+    bank.transfer(2, 0, 18, Outcome::ok, 1);
+    bank.read(Value());
+    bank.record(from, 1, amount, Outcome::fail, error);
+    bank.transfer(2, 0, 5, Outcome::ok, 0);  // the account has only 2
+    bank.read();
+    return bank.check(false).validity;
+  };
+  EXPECT_EQ(verdict_after(2, 19, "abort: status 422: at most 18"), Validity::valid);
+  EXPECT_EQ(verdict_after(0, 5, "abort: status 403: frozen"), Validity::valid);
+  EXPECT_EQ(verdict_after(0, 5, "precondition-failed: status 409: retry"), Validity::valid);
+  EXPECT_EQ(verdict_after(2, 5, "abort: status 422: {}"), Validity::invalid);
+  EXPECT_EQ(verdict_after(2, 19, "abort: status 422: low balance"), Validity::invalid);
 }
 
 TEST(Transfers, a_bank_may_decline_with_several_statuses) {
