@@ -134,7 +134,12 @@ std::vector<std::string> visible_paths(const NodeProgram& program, const Placeho
     const fs::path environment = fs::path(text).parent_path().parent_path();
     const bool is_in_environment = environment.parent_path() != environment.root_path() &&
                                    ::access((environment / "pyvenv.cfg").c_str(), F_OK) == 0;
-    paths.push_back(is_in_environment ? environment.string() : text);
+    const std::string path = is_in_environment ? environment.string() : text;
+    // A link may lead to a part of /tmp that the node does not see otherwise.
+    std::error_code missing;
+    const std::string target = fs::canonical(path, missing);
+    if (target != path && target.starts_with("/tmp/")) paths.push_back(target);
+    paths.push_back(path);
   };
   for (const auto* words : {&program.command, &program.words_within}) {
     for (const std::string& argument : *words) {

@@ -17,6 +17,10 @@ node.port = 8080
 client = { protocol = "http", read = "GET /{key}", write = "PUT /{key} {value}" }
 END
 expect_exit 0 faultrig run project/target.toml --faults none --duration 2s
+# So does a program behind a link in the manifest's folder.
+ln -s ../environment project/linked
+sed 's|^node.command.*|node.command = ["{manifest}/linked/bin/store", "{data}"]|' project/target.toml >project/linked.toml
+expect_exit 0 faultrig run project/linked.toml --faults none --duration 2s
 # A folder that only the program's own code names is hidden.
 printf 'import sys\nsys.path.append("%s")\nimport shop\n' "$PWD/second" >project/main.py
 sed -i -e '/^node.environment/d' -e 's|^node.command.*|node.command = ["python3", "{manifest}/main.py"]|' project/target.toml
