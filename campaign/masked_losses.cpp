@@ -23,6 +23,7 @@ namespace {
 
 constexpr std::uint64_t min_unknown_outcomes = 3;
 constexpr std::chrono::milliseconds short_control_length = std::chrono::seconds(8);
+constexpr std::chrono::milliseconds max_length_without_faults = std::chrono::minutes(5);
 constexpr int max_runs_with_late_dequeues = 3;  // each repeats the faults of another run
 
 // The kinds of control run. Each completes the words "a control run".
@@ -32,6 +33,9 @@ constexpr std::string_view reply_bursts_kind = "with short bursts of lost replie
 constexpr std::string_view one_way_kind = "with lost replies to one-way transfers";
 constexpr std::string_view funded_kind = "with a few transfers that all have funds";
 constexpr std::string_view late_dequeues_kind = "that dequeues only after healing";
+
+constexpr const char* advice_on_waits =
+    "; it had unknown outcomes too, so raise --timeout if requests wait, as in long polling";
 
 struct LossControl {
   std::string_view kind;
@@ -128,6 +132,8 @@ std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& pl
   plan.keep_last = {};
   plan.fault_script.clear();
   std::vector<LossControl> controls = {{no_faults_kind, plan}};
+  // A bug may begin only after a while.
+  controls.front().plan.duration = std::min(plain.duration, max_length_without_faults);
 
   // Lost replies between services make one repeat an update, but leave few outcomes unknown.
   const auto is_link_fault = [](const Options& step) {
@@ -299,8 +305,10 @@ ControlResult MaskedLossControls::check_unknown_outcomes(const Trial& trial, con
     }
     const Verdict* const suspicion = suspicion_in(run.result.verdicts);
     if (suspicion != nullptr && is_undecided_check(*suspicion)) {
-      return {fmt::format("a control run {} points to a bug or a setup mistake: {}{}", kind,
-                          run.result.reason(), pointer_to_control(trial, run)),
+      const bool may_wait = kind == no_faults_kind && is_last_control_masked;
+      return {fmt::format("a control run {} points to a bug or a setup mistake: {}{}{}", kind,
+                          run.result.reason(), may_wait ? advice_on_waits : "",
+                          pointer_to_control(trial, run)),
               std::string(checks::activity)};
     }
     if (std::ranges::any_of(run.result.verdicts, is_undecided_check)) {

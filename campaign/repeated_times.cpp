@@ -15,7 +15,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::chrono::milliseconds max_control_length = std::chrono::seconds(6);
+constexpr std::chrono::milliseconds max_length_with_repeated_times = std::chrono::seconds(6);
 constexpr std::string_view repeated_times_kind = "that sets the clocks back and freezes them";
 
 // A plan that narrows the clock faults may describe a system that tolerates only those.
@@ -35,7 +35,7 @@ Value::List unspared_nodes(const RunRecord& record, const TargetManifest& manife
 }
 
 RunPlan with_repeated_times(RunPlan plan, const Value::List& nodes) {
-  plan.duration = std::min(plan.duration, max_control_length);
+  plan.duration = std::min(plan.duration, max_length_with_repeated_times);
   plan.keep_last = {};
   plan.fault_script.clear();
   const std::int64_t third_ms = plan.duration.count() / 3;
