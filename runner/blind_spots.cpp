@@ -21,6 +21,7 @@
 #include "runner/balance_jumps.hpp"
 #include "runner/composite_ids.hpp"
 #include "runner/frozen_replicas.hpp"
+#include "runner/vanished_keys.hpp"
 #include "workloads/applications.hpp"
 
 namespace faultrig {
@@ -48,11 +49,12 @@ std::string blind_spot_of_bank(JudgedRun& run) {
     });
     // With several nodes, a replica or a worker may be catching up.
     if (unknown > 0 && run.record.nodes.size() == 1) doubt_jumps();
-    return unknown == 0 ? ""
-                        : fmt::format(
-                              "transfers with an unknown outcome ({}) may hide lost or "
-                              "repeated ones; consistency = [\"strict-serializable\"] checks each",
-                              unknown);
+    if (unknown == 0) return "";
+    constexpr int max_checkable = 20;  // each may double the time to check linearizability
+    return fmt::format(
+        "transfers with an unknown outcome ({}) may hide lost or repeated ones; {}", unknown,
+        unknown <= max_checkable ? "consistency = [\"strict-serializable\"] checks each"
+                                 : "milder faults leave fewer in doubt");
   }
   doubt_jumps();
   const auto first_transfer = std::ranges::find(operations, "transfer", &Operation::f);
@@ -353,6 +355,22 @@ void doubt_replaced_values(JudgedRun& run) {
   run.record.warnings.push_back(reason);
 }
 
+// One server has no replica that could lag.
+void doubt_vanished_keys(JudgedRun& run) {
+  if (run.record.nodes.size() != 1 || run.record.dropped ||
+      run.record.plan.workload_options.has("consistency")) {
+    return;
+  }
+  const Operation* const read = find_vanished_key(run.history.operations());
+  if (read == nullptr) return;
+  doubt_activity(run, fmt::format("a value may be lost: key {} had been written and not deleted, "
+                                  "but was read as empty at {}; set `workload.consistency` to "
+                                  "\"linearizable\" if reads are never stale, or else to "
+                                  "\"eventual\"",
+                                  printable(read->key.value_or(Value()).to_string()),
+                                  seconds(read->invoke_time)));
+}
+
 void doubt_frozen_replica(JudgedRun& run) {
   if (run.record.plan.workload_options.has("consistency")) return;
   const auto node = find_frozen_replica(run.history.operations(), run.record.faults);
@@ -432,7 +450,10 @@ void warn_of_blind_spots(JudgedRun& run, const Options& client) {
     return doubt_unreadable_values(run);
   }
   if (plan.workload == "fencing") doubt_frozen_replica(run);
-  if (plan.workload == "delete") return doubt_replaced_values(run);
+  if (plan.workload == "delete") {
+    doubt_replaced_values(run);
+    return doubt_vanished_keys(run);
+  }
   if (plan.workload == "unique_ids") return doubt_composite_ids(run, client);
   std::string warning = plan.workload == "bank"      ? blind_spot_of_bank(run)
                         : plan.workload == "counter" ? blind_spot_of_counter(run)
