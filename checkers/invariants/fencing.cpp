@@ -140,8 +140,9 @@ class GuardedValues {
       for (const Operation* read : reads) check_read(*read);
     } else if (stale_reads_ != StaleReads::allowed && reads.size() >= min_reads_to_doubt) {
       findings_.leave_open(fmt::format(
-          "only {} of {} reads returned a value that was written; either the writes are lost, or "
-          "`client.read` and its answer lead elsewhere",
+          "only {} of {} reads returned a value that was written; either the writes are lost, "
+          "`client.write` has the value in a wrong field, or `client.read` and its answer lead "
+          "elsewhere",
           written, reads.size()));
     }
   }

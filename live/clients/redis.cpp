@@ -376,6 +376,10 @@ class RedisConversation final : public ProtocolSession {
       return error_response_body(
           ErrorCode::precondition_failed,
           type == "cas" ? "the current value is different" : "insufficient funds");
+    const bool is_update = type == "write" || type == "add" || type == "enqueue" || type == "cas" ||
+                           type == "transfer";
+    if (is_update && told.is_nil())
+      return error_response_body(ErrorCode::crash, "the server replied with null");
     Value::Map answer = {{"type", type + "_ok"}};
     if (type == "read" && settings_.workload == "bank") {
       answer.emplace_back("balances", balances_in(told));

@@ -90,6 +90,21 @@ std::optional<SuspectPeriod> period_of_loss(const BrokenProperties& evidence,
                        ended_at(first_bad == operations.end() ? *bad : *first_bad)};
 }
 
+// Adds with unknown outcomes widen a counter's bounds, so a loss may show only long after its
+// cause.
+void note_earlier_kills(const Report& report, const Operation& last_right, Chapter& chapter) {
+  const auto kills = std::ranges::count_if(report.record->faults, [&](const FaultRecord& fault) {
+    return fault.took_effect && fault.kills_nodes() && fault.started < last_right.invoke_time;
+  });
+  const bool has_unknown_adds = std::ranges::any_of(report.operations, [&](const Operation& add) {
+    return add.f == "add" && add.outcome == Outcome::info && add.invoked_at < last_right.invoked_at;
+  });
+  if (kills == 0 || !has_unknown_adds) return;
+  chapter.steps.emplace_back(fmt::format(
+      "Adds with unknown outcomes may have hidden an earlier error. {} had stopped nodes by then.",
+      counted(static_cast<std::uint64_t>(kills), "fault")));
+}
+
 // Replaces the chapter's faults by those of the time when the counter went wrong.
 void explain_counter_drift(const Finding& finding, const Report& report, Chapter& chapter) {
   const auto read = std::ranges::find(finding.operations, "read", &Operation::f);
@@ -117,7 +132,7 @@ void explain_counter_drift(const Finding& finding, const Report& report, Chapter
                                          value_words(wrong.output), seconds(wrong.invoke_time)));
   chapter.faults = active_faults(*report.record, std::span(&wrong, 1),
                                  SuspectPeriod{right.invoke_time, ended_at(wrong)});
-  if (!chapter.faults->empty()) return;
+  if (!chapter.faults->empty()) return note_earlier_kills(report, right, chapter);
   chapter.faults = faults_before(*report.record, ended_at(wrong), wrong.node);
   chapter.are_faults_earlier = true;
 }

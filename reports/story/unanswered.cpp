@@ -90,6 +90,7 @@ std::string advice_on_failures(std::span<const Operation> operations) {
   std::size_t all = 0;
   std::vector<const Operation*> rejected;  // with a status that more time does not cure
   std::vector<const Operation*> malformed;
+  std::vector<const Operation*> unconfirmed;  // by a body with status 200
   for (const Operation& operation : operations) {
     if (operation.outcome == Outcome::ok) continue;
     if (has_hopeless && successful.contains(operation.f)) continue;
@@ -98,12 +99,19 @@ std::string advice_on_failures(std::span<const Operation> operations) {
     const int status = http_status_in(operation.error.value_or(""));
     if (status == 500 || status == 202 || status == 404 || status == 405 || status / 100 == 3)
       rejected.push_back(&operation);
+    if (status == 200 && operation.outcome == Outcome::info) unconfirmed.push_back(&operation);
     if (code_of(operation) == "malformed reply") malformed.push_back(&operation);
   }
   if (has_hopeless && malformed.size() * 2 > all) {
     return fmt::format("The responses to `{}` could not be read. One ended with {}",
                        malformed.front()->f,
                        shown(error_for_users(malformed.front()->error.value_or(""))));
+  }
+  if (has_hopeless && unconfirmed.size() * 3 > all) {
+    return fmt::format(
+        "The responses to `{0}` did not show a success; check `client.{0}_answer`. One ended with "
+        "{1}",
+        unconfirmed.front()->f, shown(error_for_users(unconfirmed.front()->error.value_or(""))));
   }
   if (has_hopeless && rejected.size() * 3 > all) {
     if (http_status_in(rejected.front()->error.value_or("")) == 202) {
@@ -183,9 +191,6 @@ std::string describe_total_failure(std::span<const Operation> operations) {
     ++unanswered[words];
   }
   if (!was_answered) {
-    const bool was_always_closed = std::ranges::all_of(operations, [](const Operation& operation) {
-      return code_of(operation) == word_of(TransportFailure::broken);
-    });
     // A server may have rejected what the client sends to prepare a connection.
     const std::string error = operations.back().error.value_or("");
     if (const std::size_t at = error.find("ERROR"); at != std::string::npos) {
@@ -198,9 +203,9 @@ std::string describe_total_failure(std::span<const Operation> operations) {
     const bool was_always_late =
         unanswered.size() == 1 && transport_failure_of(error) == TransportFailure::timed_out;
     return "No request was answered: " + counts_of(unanswered) +
-           (was_always_late ? "; if the system is slow, raise --timeout" : "") +
-           (was_never_sent ? "; the last error was " + shown(error) : "") +
-           (was_always_closed ? "; check `client.protocol` and the port with faultrig try" : "");
+           (was_never_sent ? "; the last error was " + shown(error)
+                           : "; check the client, its protocol and the port with faultrig try") +
+           (was_always_late ? ", or raise --timeout if the system is slow" : "");
   }
   std::vector<std::string> errors = frequent_errors(operations);
   constexpr std::string_view conjunction = "and ";  // `listed` adds its own

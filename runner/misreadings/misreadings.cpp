@@ -104,6 +104,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_constant_column,
                              explain_by_swapped_placeholders,
                              explain_by_unset_field,
+                             explain_by_ignored_new_value,
                              explain_by_open_transaction,
                              explain_by_unseen_updates,
                              explain_by_shared_idempotency_key,

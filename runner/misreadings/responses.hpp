@@ -220,6 +220,9 @@ std::string explain_by_constant_column(const InvalidRun& run);
 // Returns advice if no update had a visible effect and its request suggests why, and otherwise "".
 // See wrong_requests.cpp.
 std::string explain_by_unseen_updates(const InvalidRun& run);
+// Returns advice if the anomaly disappears when every `cas` stores null, 0 or empty text, and
+// otherwise "".
+std::string explain_by_ignored_new_value(const InvalidRun& run);
 // Returns advice if two fields of a request are each named after the other's placeholder, or a
 // lock's two paths disagree about their order, and otherwise "".
 std::string explain_by_swapped_placeholders(const InvalidRun& run);

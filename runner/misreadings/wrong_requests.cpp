@@ -33,6 +33,11 @@ bool has_zero_as_body(const SuccessResponse& response) {
   return strings::trim(response.text).ends_with(" OK 0");
 }
 
+bool warns_of_missing_field(const SuccessResponse& response) {
+  return strings::contains_any(response.text,
+                               {"Undefined array key", "Undefined index", "Undefined property"});
+}
+
 // The placeholders of a request, by the name of the JSON field or parameter that holds each.
 std::map<std::string, std::string> placeholders_by_name(std::string_view request) {
   std::map<std::string, std::string> found;
@@ -136,12 +141,38 @@ std::string explain_by_unseen_updates(const InvalidRun& run) {
       cause = fmt::format(
           "it goes straight to the database; check that `client.{}` has the same key or table",
           read);
+    } else if (is_http && std::ranges::all_of(responses, warns_of_missing_field)) {
+      cause = fmt::format("each got a response such as `{}`; check the names in `client.{}`",
+                          shown(responses.front().text), f);
     } else if (is_http && std::ranges::all_of(responses, has_zero_as_body)) {
       cause = fmt::format("each got the response 0; check the names in `client.{}`", f);
     } else if (is_http) {
       cause = typo_between(run, f, read);
     }
     if (!cause.empty()) return fmt::format("no `{}` had a visible effect, and {}", f, cause);
+  }
+  return "";
+}
+
+// A server that does not find the new value in a request stores a default.
+std::string explain_by_ignored_new_value(const InvalidRun& run) {
+  constexpr std::size_t min_updates = 3;
+  const std::string name = name_of_placeholder(run, "cas", "to");
+  if (name.empty() || name == name_of_placeholder(run, "write", "value") ||
+      !run.responses().contains("cas") || run.responses().at("cas").size() < min_updates) {
+    return "";
+  }
+  std::vector<Operation> operations = run.copy_of_operations();
+  for (const Value& stored : {Value(0), Value(""), Value()}) {
+    for (Operation& cas : operations) {
+      if (cas.f != "cas" || !cas.input.is_list() || cas.input.as_list().empty()) continue;
+      cas.input = Value::list({cas.input.as_list().front(), stored});
+    }
+    if (run.recheck(operations) != Validity::valid) continue;
+    return fmt::format(
+        "there is no anomaly if every `cas` stores {} instead of its new value; check that the "
+        "server expects {{to}} in `{}`",
+        stored.to_string(), shown(name));
   }
   return "";
 }

@@ -61,7 +61,8 @@ TEST(NothingSucceeded, SaysWhatTheRequestsMet) {
     operations.back().error = "timed-out: no answer within 1000 ms";
   }
   EXPECT_EQ(describe_total_failure(operations),
-            "No request was answered: 250 timed out; if the system is slow, raise --timeout");
+            "No request was answered: 250 timed out; check the client, its protocol and the port "
+            "with faultrig try, or raise --timeout if the system is slow");
   operations[0].error = "not-sent: connection refused";
   EXPECT_TEXT(describe_total_failure(operations));
   operations[0].error = "temporarily-unavailable: no leader";

@@ -1,0 +1,12 @@
+# shellcheck shell=bash
+# Each of these mistakes in the manifest is named, and the server is not blamed.
+require python3
+run=(faultrig run ./target.toml --faults none --duration 1s --rate 200 --seed 1)
+expect_exit 2 "${run[@]}" --workload register
+expect_output 'every .cas. stores 0'
+expect_exit 2 "${run[@]}" --workload counter --settle 1s --set 'client.read=GET /count'
+expect_output 'Undefined array key'
+expect_exit 2 "${run[@]}" --workload queue
+expect_output 'dequeue_answer'
+expect_exit 2 "${run[@]}" --workload bank --set 'client.read=GET /accounts'
+expect_output 'client.transfer_answer'
