@@ -8,5 +8,5 @@ expect_exit 2 "${run[@]}" --workload counter --settle 1s --set 'client.read=GET 
 expect_output 'Undefined array key'
 expect_exit 2 "${run[@]}" --workload queue
 expect_output 'dequeue_answer'
-expect_exit 2 "${run[@]}" --workload bank --set 'client.read=GET /accounts'
+expect_exit 2 "${run[@]}" --workload bank --set 'client.read=GET /accounts' --set workload.accounts=5
 expect_output 'client.transfer_answer'
