@@ -11,8 +11,8 @@
 namespace faultrig {
 
 // Returns a read that found no value after an acknowledged write and before any delete of its key.
-// Returns null if there is none, or if the store is seen to apply writes late, so that the value may
-// only not have arrived yet.
+// Returns null if there is none, or if the store is seen to apply writes late, so that the value
+// may only not have arrived yet.
 const Operation* find_vanished_key(std::span<const Operation> operations);
 
 }  // namespace faultrig

@@ -180,7 +180,7 @@ TEST(RedisClient, asks_in_its_words_and_understands_the_answers) {
   std::vector<std::vector<std::string>> seen;
   LoopbackServer server([&](Peer& peer, int) {
     for (const char* answer :
-         {"$1\r\n7\r\n", "$-1\r\n", "+OK\r\n", ":0\r\n", "-READONLY replica\r\n"}) {
+         {"$1\r\n7\r\n", "$-1\r\n", "+OK\r\n", ":0\r\n", "-READONLY replica\r\n", "$-1\r\n"}) {
       seen.push_back(read_command(peer));
       peer.write(answer);
     }
@@ -193,6 +193,7 @@ TEST(RedisClient, asks_in_its_words_and_understands_the_answers) {
     EXPECT_EQ(client.told(write_three), R"({"type":"write_ok"})");
     EXPECT_EQ(parse_code(client.told(cas_three)), 22);
     EXPECT_EQ(parse_code(client.told(write_three)), 14);
+    EXPECT_EQ(parse_code(client.told(write_three)), 13);  // null is no acknowledgement
   }
   EXPECT_EQ(seen[0], (std::vector<std::string>{"GET", "faultrig:3"}));
   EXPECT_EQ(seen[2], (std::vector<std::string>{"SET", "faultrig:3", "7"}));
