@@ -34,7 +34,22 @@ Value::List unspared_nodes(const RunRecord& record, const TargetManifest& manife
   return nodes;
 }
 
-RunPlan with_repeated_times(RunPlan plan, const Value::List& nodes) {
+// Returns a node that serves clients, or null if the plan's random faults would not kill it.
+Value node_to_restart(const RunRecord& record, const Value::List& nodes) {
+  const RunPlan& plan = record.plan;
+  const auto is_kill = [](const std::string& name) { return name == "kill" || name == "kill-one"; };
+  if (std::ranges::none_of(plan.faults, is_kill) ||
+      std::ranges::count(plan.fault_options, "nemesis.kill", &Options::table) > 0) {
+    return {};
+  }
+  const auto node = std::ranges::find_if(record.nodes, [&](const NodeRecord& one) {
+    return std::ranges::count(record.unasked_services, one.service) == 0 &&
+           std::ranges::count(nodes, Value(one.name)) > 0;
+  });
+  return node == record.nodes.end() ? Value() : Value(node->name);
+}
+
+RunPlan with_repeated_times(RunPlan plan, const Value::List& nodes, const Value& restarted) {
   plan.duration = std::min(plan.duration, max_length_with_repeated_times);
   plan.keep_last = {};
   plan.fault_script.clear();
@@ -48,6 +63,11 @@ RunPlan with_repeated_times(RunPlan plan, const Value::List& nodes) {
     return step;
   };
   add_step("clock-jump", third_ms).set("offset_ms", -third_ms);
+  if (!restarted.is_nil()) {  // a generator may remember its last time only in memory
+    Options& kill = add_step("kill-one", third_ms + third_ms / 20);
+    kill.set("targets", Value::list({restarted}));
+    kill.set("for_ms", 1);
+  }
   add_step("clock-freeze", 2 * third_ms);
   return plan;
 }
@@ -64,7 +84,8 @@ ControlResult RepeatedTimeControl::check(const Trial& trial, RunPlan plain,
   }
   const Value::List nodes = unspared_nodes(record, manifest);
   if (nodes.empty() || has_run_.exchange(true)) return {};
-  Trial run = make(with_repeated_times(std::move(plain), nodes), repeated_times_kind);
+  Trial run = make(with_repeated_times(std::move(plain), nodes, node_to_restart(record, nodes)),
+                   repeated_times_kind);
   const auto reason = [&](const std::string& outcome) {
     return fmt::format("a control run {} {}{}", repeated_times_kind, outcome,
                        pointer_to_control(trial, run));

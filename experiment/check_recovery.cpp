@@ -152,6 +152,34 @@ void excuse_lost_quorum(Verdict& verdict, const RunRecord& record) {
          "operator");
 }
 
+// A generator of IDs or timestamps must not serve until its clock has passed the last time that it
+// used. The end of a fault that set the clock ahead may make that take longer than the timeout.
+void excuse_clock_step(Verdict& verdict, const RunRecord& record) {
+  constexpr Duration time_to_resume = std::chrono::seconds(5);
+  const auto mentions_clock = [](const std::string& reason) {
+    return strings::contains(strings::lower_case(reason), "clock");
+  };
+  if (!record.plan.has_own_system() || (record.plan.workload != "unique_ids" &&
+                                        std::ranges::none_of(verdict.reasons, mentions_clock))) {
+    return;
+  }
+  for (const FaultRecord& fault : record.faults) {
+    if (fault.family != to_string(FaultFamily::clock) || !fault.took_effect) continue;
+    const Duration step = std::chrono::milliseconds(fault.order.integer_or("offset_ms", 0));
+    const Time caught_up = fault.ended.value_or(*record.healed) + step;
+    if (step <= Duration() ||
+        caught_up + time_to_resume <= *record.healed + record.recovery->timeout) {
+      continue;
+    }
+    return blame_setup(
+        verdict,
+        fmt::format("the system may be waiting for its clock, which the end of fault #{} set back "
+                    "by {}; raise `recovery.within` above that, or set `nemesis.clock.offset_ms`",
+                    fault.id, seconds(step)),
+        awaits_clock);
+  }
+}
+
 bool damages_data(const FaultRecord& fault) {
   const FaultDescription* const known = find_fault(fault.kind);
   return known != nullptr && known->use == FaultUse::unpromised;
@@ -456,6 +484,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     excuse(verdict, {UnknownCause::no_recovery, "membership"}, membership_doubt);
   }
   excuse_lost_quorum(verdict, record);
+  excuse_clock_step(verdict, record);
   if (std::ranges::any_of(recovery.failed_starts, [&](const FailedStart& failed) {
         return rejects_new_arguments(failed, record);
       })) {

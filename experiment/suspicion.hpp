@@ -10,13 +10,16 @@
 
 namespace faultrig {
 
-// A value of WhyUnknown::subject.
+// Values of WhyUnknown::subject.
+inline constexpr const char* awaits_clock = "clock";  // it may refuse to serve while that is behind
 inline constexpr const char* awaits_operator = "operator";  // the manifest lets it stay down
 
 // Returns the first unknown verdict that may point to a bug, or null if there is none.
 inline const Verdict* suspicion_in(std::span<const Verdict> verdicts) {
-  const bool may_stay_down = std::ranges::any_of(
-      verdicts, [](const Verdict& verdict) { return verdict.why.subject == awaits_operator; });
+  const bool may_stay_down = std::ranges::any_of(verdicts, [](const Verdict& verdict) {
+    return verdict.why.subject == awaits_operator ||
+           verdict.why == WhyUnknown{UnknownCause::no_recovery, awaits_clock};
+  });
   const auto found = std::ranges::find_if(verdicts, [&](const Verdict& verdict) {
     const WhyUnknown& why = verdict.why;
     const bool has_not_recovered = why.cause == UnknownCause::no_recovery ||

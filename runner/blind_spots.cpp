@@ -51,10 +51,12 @@ std::string blind_spot_of_bank(JudgedRun& run) {
     if (unknown > 0 && run.record.nodes.size() == 1) doubt_jumps();
     if (unknown == 0) return "";
     constexpr int max_checkable = 20;  // each may double the time to check linearizability
-    return fmt::format(
-        "transfers with an unknown outcome ({}) may hide lost or repeated ones; {}", unknown,
-        unknown <= max_checkable ? "consistency = [\"strict-serializable\"] checks each"
-                                 : "milder faults leave fewer in doubt");
+    const char* const advice =
+        run.record.faults.empty()  ? "if an error declines a transfer, list it in `client.refusals`"
+        : unknown <= max_checkable ? "consistency = [\"strict-serializable\"] checks each"
+                                   : "milder faults leave fewer in doubt";
+    return fmt::format("transfers with an unknown outcome ({}) may hide lost or repeated ones; {}",
+                       unknown, advice);
   }
   doubt_jumps();
   const auto first_transfer = std::ranges::find(operations, "transfer", &Operation::f);

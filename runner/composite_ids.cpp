@@ -19,8 +19,9 @@ constexpr std::string_view digits = "0123456789", separators = " \t\r\n,;|<>&=";
 bool is_metadata_name(const std::string& field) {
   const std::string name = strings::lower_case(field);
   return name == "ts" || name == "at" || name.ends_with("_at") || field.ends_with("At") ||
-         strings::contains_any(name, {"created", "time", "date", "request", "trace", "correlation",
-                                      "elapsed", "duration", "latency", "took", "meta"});
+         names_time(field) ||
+         strings::contains_any(name, {"request", "trace", "correlation", "elapsed", "duration",
+                                      "latency", "took", "meta"});
 }
 
 // Matches a time of day or a fraction.
@@ -91,6 +92,13 @@ IdFields fields_of_text(const std::string& text) {
 }
 
 }  // namespace
+
+bool names_time(const std::string& field) {
+  std::string name = strings::lower_case(field);
+  if (name.ends_with("id") || name.ends_with("number")) return false;
+  for (const char* other : {"candidate", "mandate"}) name = strings::replace_all(name, other, "");
+  return strings::contains_any(name, {"created", "time", "date"});
+}
 
 void doubt_composite_ids(JudgedRun& run, const Options& client) {
   constexpr std::size_t min_distinct = 10;  // with fewer, the ID is probably among the metadata

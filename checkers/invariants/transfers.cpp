@@ -266,7 +266,8 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
           verdict, {UnknownCause::undecided, possible_anomaly},
           fmt::format("transfers seem to be lost or repeated, or to move a wrong amount: {}. "
                       "The reads showed funds for them, but none was clearly declined, so the bank "
-                      "may ignore some. To rule that out, start it with much more money",
+                      "may ignore some. To rule that out, name the field that shows success in "
+                      "`client.transfer_answer`, or start it with much more money",
                       contradiction));
       break;
     }

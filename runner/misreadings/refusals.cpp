@@ -135,7 +135,8 @@ std::string describe_group(const ResponseGroup& group, const InvalidRun& run) {
       group.size());
 }
 
-// The words of a response, and each flag with its field. Anything with a digit may be an ID.
+// The words of a response, and each flag or code with its field. Anything else with a digit may be
+// an ID.
 std::set<std::string> marks_of(const std::string& response) {
   std::set<std::string> marks;
   std::string previous, word;
@@ -145,7 +146,13 @@ std::set<std::string> marks_of(const std::string& response) {
       continue;
     }
     if (word.empty()) continue;
-    const bool is_code = word == "0" || (word.size() == 2 && word.starts_with('-'));
+    constexpr std::size_t max_code_length = 5;
+    const std::string name = strings::lower_case(previous);
+    const bool is_named_code =
+        (name.ends_with("code") || name.ends_with("status") || name == "rc") &&
+        word.size() <= max_code_length && word.find_first_of("0123456789") != std::string::npos;
+    const bool is_code =
+        word == "0" || (word.size() == 2 && word.starts_with('-')) || is_named_code;
     if (word == "true" || word == "false" || word == "null" || is_code) {
       marks.insert(fmt::format("{}:{}", previous, word));
     } else if (word.find_first_of("0123456789") == std::string::npos) {

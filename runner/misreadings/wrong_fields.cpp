@@ -14,6 +14,7 @@
 #include "harness/archives.hpp"
 #include "harness/run/operation_errors.hpp"
 #include "live/clients/listed_rows.hpp"
+#include "runner/composite_ids.hpp"
 #include "runner/misreadings/responses.hpp"
 #include "workloads/application_replies.hpp"
 #include "workloads/existing_data.hpp"
@@ -27,7 +28,7 @@ bool is_name_of_id(const std::string& path) {
 }
 
 bool is_name_of_time(const std::string& path) {
-  return strings::contains_any(strings::lower_case(path), {"created", "time", "date", "_at"});
+  return names_time(path) || strings::contains(path, "_at");
 }
 
 bool is_name_of_place(const std::string& path) {
@@ -152,8 +153,10 @@ std::string explain_by_other_field(const InvalidRun& run) {
     }
     for (const auto& [path, value] : example.fields) {
       // Nothing shows which field is an ID, and any row has a unique one.
+      const bool is_time_beside_id =
+          f == "generate" && is_name_of_time(answer) && is_name_of_id(path);
       const bool may_be_id =
-          repeats > 2 * results.size() &&
+          (repeats > 2 * results.size() || is_time_beside_id) &&
           (is_name_of_id(path) || is_name_of_time(answer) || is_name_of_place(answer)) &&
           !is_name_of_id(answer);
       if (path == answer || (returns_id && !may_be_id)) continue;

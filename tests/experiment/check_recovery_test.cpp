@@ -57,6 +57,24 @@ TEST(CheckRecovery, an_operator_is_an_excuse_only_if_the_quorum_may_have_been_lo
   EXPECT_EQ(run.validity(), Validity::unknown);
 }
 
+TEST(CheckRecovery, a_generator_may_wait_for_a_clock_that_was_set_back) {
+  const auto validity_after = [](int offset_ms, const char* workload, const char* error) {
+    UnservedRun run(error);
+    run.record.plan.target = "./target.toml";
+    run.record.plan.workload = workload;
+    FaultRecord& fault = run.record.faults.emplace_back();
+    fault.family = "clock";
+    fault.took_effect = true;
+    fault.order = Value::map({{"fault", "clock-jump"}, {"offset_ms", offset_ms}});
+    return run.validity();
+  };
+  EXPECT_EQ(validity_after(120'000, "unique_ids", "crash: status 500"), Validity::unknown);
+  EXPECT_EQ(validity_after(120'000, "register", "crash: Clock moved backwards"), Validity::unknown);
+  EXPECT_EQ(validity_after(120'000, "register", "crash: status 500"), Validity::invalid);
+  EXPECT_EQ(validity_after(20'000, "unique_ids", "crash: status 500"), Validity::invalid);
+  EXPECT_EQ(validity_after(-120'000, "unique_ids", "crash: status 500"), Validity::invalid);
+}
+
 TEST(CheckRecovery, timeouts_count_only_for_requests_that_used_to_be_fast) {
   UnservedRun run("timed-out: no answer within 1000 ms");
   EXPECT_EQ(run.validity(), Validity::invalid);

@@ -14,6 +14,8 @@ def route(_method, path, _body):
         os._exit(0)
     return 200, {
         "/repeats": {"data": {"invoiceNumber": number % 15}, "requestId": number},
+        "/candidates": {"candidate_id": number % 15, "created_at": number},
+        "/stamped": {"id": f"u{number}", "timestamp": number * 9 // 10},
         "/measured": {"id": number % 15, "load": number + 0.5},
         "/text": f"Ticket {number % 15} issued at {number}.5",
         "/rows": [{"id": number % 15, "created_at": number}],

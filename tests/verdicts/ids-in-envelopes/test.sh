@@ -19,3 +19,7 @@ expect_exit 0 "${run[@]}" --set 'client.generate=POST /tuple'
 expect_exit 0 "${run[@]}" --set 'client.generate=POST /base64'
 expect_exit 2 "${run[@]}" --set 'client.generate=POST /busy' --set client.answer=id
 expect_output 'retry_after.*may be errors'
+expect_exit 2 "${run[@]}" --set 'client.generate=POST /candidates'
+expect_output 'responses have .*candidate_id'
+expect_exit 2 "${run[@]}" --set 'client.generate=POST /stamped' --set client.answer=timestamp
+expect_output 'seems to name the wrong field'

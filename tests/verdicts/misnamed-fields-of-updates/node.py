@@ -19,13 +19,15 @@ def route(method, path, body):
             return 200, {"value": value, "receipt": value and f"{hash(str(value)):x}-r"}
         if path == "/accounts":
             return 200, list(balances)
-        if path == "/transfer":
+        if path.startswith("/transfer"):
             source, destination, amount = body
+            if path == "/transfer-with-limit" and amount > 4:
+                return 200, {"responseCode": "61"}
             if balances[source] < amount:
-                return 409, {}
+                return 409, "insufficient funds"
             balances[source] -= amount
             balances[destination] += amount
-            return 200, {"id": 1}
+            return 200, {"responseCode": "10"}
         if method == "GET":
             return 200, values.get(path)
         if method == "POST" and values.get(path) != body["old"]:

@@ -10,3 +10,7 @@ expect_exit 2 "${run[@]}" --workload queue
 expect_output 'dequeue_answer'
 expect_exit 2 "${run[@]}" --workload bank --set 'client.read=GET /accounts' --set workload.accounts=5
 expect_output 'client.transfer_answer'
+sed -i -e '/^transfer_answer/d' -e 's|POST /transfer|&-with-limit|' target.toml
+expect_exit 2 "${run[@]}" --workload bank --set 'client.read=GET /accounts' --set workload.accounts=5 \
+  --set workload.within_ms=1000
+expect_output 'responseCode.*may be refusals'

@@ -6,3 +6,6 @@ expect_exit 1 "${run[@]}" --faults clock
 expect_output 'control run that sets the clocks back'
 expect_exit 0 "${run[@]}" --faults clock --set 'client.generate=POST /refuses'
 expect_exit 0 "${run[@]}" --faults clock-drift
+# A restart forgets the last time.
+expect_exit 1 "${run[@]}" --faults clock,kill-one --set 'client.generate=POST /refuses'
+expect_output 'control run that sets the clocks back'
