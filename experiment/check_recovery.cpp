@@ -13,6 +13,7 @@
 #include "experiment/evidence.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/run/clock_steps.hpp"
 #include "harness/run/recovery_history.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/update_recovery.hpp"
@@ -152,8 +153,6 @@ void excuse_lost_quorum(Verdict& verdict, const RunRecord& record) {
          "operator");
 }
 
-// A generator of IDs or timestamps must not serve until its clock has passed the last time that it
-// used. The end of a fault that set the clock ahead may make that take longer than the timeout.
 void excuse_clock_step(Verdict& verdict, const RunRecord& record) {
   constexpr Duration time_to_resume = std::chrono::seconds(5);
   const auto mentions_clock = [](const std::string& reason) {
@@ -163,21 +162,14 @@ void excuse_clock_step(Verdict& verdict, const RunRecord& record) {
                                         std::ranges::none_of(verdict.reasons, mentions_clock))) {
     return;
   }
-  for (const FaultRecord& fault : record.faults) {
-    if (fault.family != to_string(FaultFamily::clock) || !fault.took_effect) continue;
-    const Duration step = std::chrono::milliseconds(fault.order.integer_or("offset_ms", 0));
-    const Time caught_up = fault.ended.value_or(*record.healed) + step;
-    if (step <= Duration() ||
-        caught_up + time_to_resume <= *record.healed + record.recovery->timeout) {
-      continue;
-    }
-    return blame_setup(
-        verdict,
-        fmt::format("the system may be waiting for its clock, which the end of fault #{} set back "
-                    "by {}; raise `recovery.within` above that, or set `nemesis.clock.offset_ms`",
-                    fault.id, seconds(step)),
-        awaits_clock);
-  }
+  const Duration behind = time_to_undo_clock_steps(record.faults, *record.healed);
+  if (behind == Duration() || behind + time_to_resume <= record.recovery->timeout) return;
+  blame_setup(
+      verdict,
+      fmt::format("the system may be waiting for its clock, which the end of a fault left {} "
+                  "behind; raise `recovery.within`, or set `nemesis.clock.offset_ms`",
+                  seconds(behind)),
+      awaits_clock);
 }
 
 bool damages_data(const FaultRecord& fault) {

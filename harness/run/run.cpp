@@ -1,5 +1,6 @@
 #include "harness/run/run.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/run/clock_steps.hpp"
 #include "harness/run/leader_routing.hpp"
 
 #include <fmt/format.h>
@@ -898,6 +899,12 @@ class RunInProgress {
       const FailurePolicy& policy = parts_.supervisor->policy();
       if (policy.checks_recovery) {
         record_.recovery = RecoveryRecord{recovery_timeout(policy, plan_), policy.needs_operator};
+        if (plan_.workload == "unique_ids" && plan_.has_own_system() && confirms_liveness(plan_) &&
+            policy.recovery_timeout.count() == 0) {
+          constexpr Duration max_wait_for_clocks = std::chrono::minutes(5);
+          record_.recovery->timeout +=
+              std::min(time_to_undo_clock_steps(injector_.records(), now()), max_wait_for_clocks);
+        }
       }
     }
     heal();

@@ -9,3 +9,6 @@ expect_exit 0 "${run[@]}" --faults clock-drift
 # A restart forgets the last time.
 expect_exit 1 "${run[@]}" --faults clock,kill-one --set 'client.generate=POST /refuses'
 expect_output 'control run that sets the clocks back'
+# The end of this fault stops the generator for longer than the default recovery timeout.
+expect_exit 0 "${run[@]}" --faults clock-jump --set nemesis.clock.offset_ms=70000 \
+  --set nemesis.first_ms=4500 --set 'client.generate=POST /refuses'
