@@ -1,5 +1,5 @@
-// The end of a fault that set a clock ahead sets it back. A generator of IDs or timestamps must then
-// refuse to serve until its clock has passed the last time that it used.
+// The end of a fault that set a clock ahead sets it back. A generator of IDs or timestamps must
+// then refuse to serve until its clock has passed the last time that it used.
 #pragma once
 
 #include <algorithm>
