@@ -379,7 +379,7 @@ class SqlInvariantWatch final : public RunObserver {
   }
 
   template <typename AnyQuery, typename Take>
-  static void send(AnyQuery& query, const std::string& sql, Take take) {
+  static void send(AnyQuery& query, const std::string& sql, const Take& take) {
     query.is_in_flight = true;
     query.client->call(
         0, query.node,
