@@ -7,6 +7,7 @@
 #include "checkers/guarded_check.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/quoted_integer.hpp"
+#include "checkers/invariants/transfers.hpp"
 
 namespace faultrig {
 namespace {
@@ -71,9 +72,15 @@ bool InvalidRun::shows_no_update() const {
 }
 
 Validity InvalidRun::recheck(const std::vector<Operation>& operations) const {
+  // A reading under which declines no longer follow the funds must not get a more lenient check.
+  std::vector<Operation> reread = operations;
+  for (Operation& one : reread) {
+    if (one.f == "transfer" && is_declined_transfer(one.outcome, one.error))
+      one.error = "precondition-failed";
+  }
   CheckBudget budget = budget_of(record().plan);
   budget.steps /= max_readings;
-  const History history = history_of(operations);
+  const History history = history_of(reread);
   Validity validity = Validity::valid;
   for (const Checker* checker : violated_) {
     validity = worst(validity, guarded_check(*checker, history, budget).validity);

@@ -3,7 +3,7 @@ import threading
 
 from json_http import serve
 
-values, items, balances = {}, [], [20] * 5
+values, items, balances = {}, [], [100, 0, 0, 0, 0]
 lock = threading.Lock()
 
 
