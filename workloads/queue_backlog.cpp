@@ -26,15 +26,6 @@ struct Backlog {
   std::set<Value> early;    // dequeued, and not acknowledged
   std::size_t unknown_dequeues = 0;
   std::optional<Time> watch_until;
-  bool has_delivered = false;  // an acknowledged element has come out
-
-  // Whether the elements have all come out in a form that clients do not recognize, as with a wrong
-  // `client.answer`. Waiting would not change that.
-  bool is_unrecognized() const {
-    constexpr std::size_t min_items = 10;
-    return !has_delivered && early.size() >= min_items &&
-           early.size() + unknown_dequeues >= missing.size();
-  }
 };
 
 class BacklogCodec final : public ForwardingCodec {
@@ -46,12 +37,10 @@ class BacklogCodec final : public ForwardingCodec {
     Completion completion = ForwardingCodec::reply(invocation, body);
     if (completion.outcome != Outcome::ok) return completion;
     const Value element = unquoted_integer(completion.value);
-    const bool is_enqueue = invocation.f == "enqueue";
-    if (!is_enqueue && element.is_nil()) return completion;
-    if ((is_enqueue ? backlog_->early : backlog_->missing).erase(element) > 0) {
-      backlog_->has_delivered = true;
-    } else {
-      (is_enqueue ? backlog_->missing : backlog_->early).insert(element);
+    if (invocation.f == "enqueue") {
+      if (backlog_->early.erase(element) == 0) backlog_->missing.insert(element);
+    } else if (!element.is_nil() && backlog_->missing.erase(element) == 0) {
+      backlog_->early.insert(element);
     }
     return completion;
   }
@@ -78,7 +67,7 @@ class RepeatedDrain final : public Generator {
     const bool is_awaited =
         backlog_->missing.size() > backlog_->unknown_dequeues &&
         context.now < std::min(last_arrival_ + within_, *began_ + max_backlog_time(within_));
-    if (!std::holds_alternative<Exhausted>(offer) || backlog_->is_unrecognized() ||
+    if (!std::holds_alternative<Exhausted>(offer) ||
         !(is_awaited || context.now < backlog_->watch_until))
       return offer;
     // A round's own quiet time starts again with each offer, so it could not outlast the short

@@ -6,7 +6,7 @@ expect_exit 2 "${run[@]}" --workload register
 expect_output 'every .cas. stores 0'
 expect_exit 2 "${run[@]}" --workload counter --settle 1s --set 'client.read=GET /count'
 expect_output 'Undefined array key'
-expect_exit 2 "${run[@]}" --workload queue
+expect_exit 2 "${run[@]}" --workload queue --set workload.within_ms=1000
 expect_output 'dequeue_answer'
 expect_exit 2 "${run[@]}" --workload bank --set 'client.read=GET /accounts' --set workload.accounts=5
 expect_output 'client.transfer_answer'
