@@ -5,7 +5,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
+#include "checkers/built_in_checks.hpp"
+#include "checkers/history/shown_text.hpp"
 #include "runner/runner.hpp"
 
 namespace faultrig {
@@ -33,6 +36,20 @@ inline std::string why_unfinished(const Trial& run) {
 inline std::string pointer_to_control(const Trial& trial, const Trial& control) {
   if (!trial.request.is_stored || control.folder.parent_path().filename() != "controls") return "";
   return "; see controls/" + control.folder.filename().string() + " in this run's folder";
+}
+
+// Returns the result of a control run whose findings all count. `lead` ends with its name, as in
+// "a control run without faults".
+inline ControlResult result_of_control(const Trial& trial, Trial run, const std::string& lead) {
+  const std::string pointer = pointer_to_control(trial, run);
+  if (run.result.validity == Validity::invalid) {
+    const Finding finding = run.result.findings.front();
+    return {lead + " showed `" + shown(finding.name()) + "`" + pointer, finding.check,
+            std::move(run), true};
+  }
+  const std::string why = why_unfinished(run);
+  if (why.empty()) return {};
+  return {lead + " did not finish: " + why + pointer, std::string(checks::activity)};
 }
 
 }  // namespace faultrig

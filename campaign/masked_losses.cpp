@@ -244,20 +244,11 @@ ControlResult MaskedLossControls::check_deleted_values(const Trial& trial, RunPl
   plan.duration = std::min(plan.duration, short_control_length);
   plan.keep_last = {};
   plan.fault_script.clear();
-  Trial run = make(std::move(plan), no_faults_kind);
-  const auto reason = [&](const std::string& outcome) {
-    return fmt::format(
-        "reads showed deleted values, which a restart may have cleared, and a control run {} {}{}",
-        no_faults_kind, outcome, pointer_to_control(trial, run));
-  };
-  if (run.result.validity == Validity::invalid) {
-    const Finding finding = run.result.findings.front();
-    return {reason(fmt::format("showed `{}`", shown(finding.name()))), finding.check,
-            std::move(run), true};
-  }
-  const std::string why = why_unfinished(run);
-  if (why.empty()) return {};
-  return {reason("did not finish: " + why), std::string(checks::activity)};
+  return result_of_control(
+      trial, make(std::move(plan), no_faults_kind),
+      fmt::format(
+          "reads showed deleted values, which a restart may have cleared, and a control run {}",
+          no_faults_kind));
 }
 
 ControlResult MaskedLossControls::check_unknown_outcomes(const Trial& trial, const RunPlan& plain,

@@ -8,8 +8,6 @@
 #include <string>
 #include <utility>
 
-#include "checkers/built_in_checks.hpp"
-#include "checkers/history/shown_text.hpp"
 #include "harness/plan/manifest_services.hpp"
 
 namespace faultrig {
@@ -86,18 +84,8 @@ ControlResult RepeatedTimeControl::check(const Trial& trial, RunPlan plain,
   if (nodes.empty() || has_run_.exchange(true)) return {};
   Trial run = make(with_repeated_times(std::move(plain), nodes, node_to_restart(record, nodes)),
                    repeated_times_kind);
-  const auto reason = [&](const std::string& outcome) {
-    return fmt::format("a control run {} {}{}", repeated_times_kind, outcome,
-                       pointer_to_control(trial, run));
-  };
-  if (run.result.validity == Validity::invalid) {
-    const Finding finding = run.result.findings.front();
-    return {reason(fmt::format("showed `{}`", shown(finding.name()))), finding.check,
-            std::move(run), true};
-  }
-  const std::string why = why_unfinished(run);
-  if (why.empty()) return {};
-  return {reason("did not finish: " + why), std::string(checks::activity)};
+  return result_of_control(trial, std::move(run),
+                           fmt::format("a control run {}", repeated_times_kind));
 }
 
 }  // namespace faultrig
