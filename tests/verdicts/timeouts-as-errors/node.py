@@ -6,7 +6,7 @@ import threading
 import time
 
 mode, lock, items, balances = sys.argv[1], threading.Lock(), [], [12] * 4 + [13] * 4
-reads = transfers = 0
+reads = transfers = enqueues = 0
 
 
 def error(code, text):
@@ -26,8 +26,11 @@ def transfer(body):
 
 
 def execute(body):
-    global reads
+    global reads, enqueues
     if body["type"] == "enqueue":
+        enqueues += 1
+        if enqueues > 5 and mode == "runs-empty":  # so that no item is left for the final dequeues
+            return {"type": "error", "code": 11, "text": "no more items today"}
         items.append(body["value"])
     elif body["type"] == "dequeue":
         if not items and mode == "never-dequeues":

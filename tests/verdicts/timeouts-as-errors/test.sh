@@ -5,7 +5,7 @@ run() {
   expect_exit "$1" faultrig run ./target.toml --faults none --duration 2s --settle 1s --rate 40 --clients 3 \
     --seed 1 --set workload.within_ms=500 --set "target.mode=$2" "${@:3}"
 }
-run 2 correct --set workload.dequeue_weight=4
+run 2 runs-empty --set workload.dequeue_weight=4
 expect_output 'he queue may simply be empty'
 run 2 never-dequeues
 expect_output 'o dequeue ever returned an item'
