@@ -31,7 +31,7 @@ constexpr std::string_view no_faults_kind = "without faults";
 constexpr std::string_view lost_replies_kind = "with only lost replies";
 constexpr std::string_view reply_bursts_kind = "with short bursts of lost replies";
 constexpr std::string_view one_way_kind = "with lost replies to one-way transfers";
-constexpr std::string_view funded_kind = "with a few transfers that all have funds";
+constexpr std::string_view funded_kind = "whose transfers all have funds";
 constexpr std::string_view late_dequeues_kind = "that dequeues only after healing";
 
 constexpr const char* advice_on_waits =
@@ -120,6 +120,7 @@ RunPlan with_one_way_transfers(RunPlan plan) {
   plan.rate = plan.rate == 0 ? rate : std::min(plan.rate, rate);
   plan.given.emplace_back(&RunPlan::rate);
   plan.workload_options.set("one_way", true);
+  plan.workload_options.set("funded", false);
   plan.workload_options.set("max_transfer", 1);
   plan.workload_options.set("load", "steady");
   return plan;
@@ -205,10 +206,13 @@ ControlResult MaskedLossControls::check_funded_transfers(const Trial& trial, Run
       !take_turn(plan.workload, funded_kind, 1)) {
     return {};
   }
-  plan.duration = std::min(plan.duration, short_control_length);
+  plan.duration = std::min(plan.duration, max_length_without_faults);
   plan.keep_last = {};
   plan.fault_script.clear();
-  Trial run = make(with_one_way_transfers(std::move(plan)), funded_kind);
+  plan.workload_options.set("one_way", false);
+  plan.workload_options.set("funded", true);
+  plan.workload_options.set("max_transfer", 1);
+  Trial run = make(std::move(plan), funded_kind);
   const auto reason = [&](const std::string& outcome) {
     return fmt::format("lost transfers could not be checked, and a control run {} {}{}",
                        funded_kind, outcome, pointer_to_control(trial, run));

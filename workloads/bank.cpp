@@ -1,6 +1,8 @@
 #include "workloads/bank.hpp"
 
+#include <algorithm>
 #include <map>
+#include <vector>
 
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/bank.hpp"
@@ -31,6 +33,7 @@ struct BankOptions {
   std::int64_t max_transfer = 0;
   bool may_overdraw = false;
   bool is_one_way = false;
+  bool is_funded = false;
   std::uint64_t read_weight = 0, transfer_weight = 0;
   bool has_final_reads = true;
   bool checks_transfers = false;
@@ -45,6 +48,11 @@ BankOptions read_bank_options(const Options& given) {
   bank.max_transfer = options.integer("max_transfer");
   bank.may_overdraw = options.boolean("may_overdraw");
   bank.is_one_way = options.boolean("one_way");
+  bank.is_funded = options.boolean("funded");
+  if (bank.is_funded && bank.is_one_way) {
+    throw options.error("funded", "one-way transfers use up their sources' funds",
+                        "set only one of funded and one_way");
+  }
   bank.has_final_reads = read_final_reads(options);
   bank.checks_transfers = options.boolean("check_transfers");
   bank.within = options.milliseconds("within_ms");
@@ -57,8 +65,12 @@ BankOptions read_bank_options(const Options& given) {
   return bank;
 }
 
+bool draws_read(const BankOptions& bank, Random& random) {
+  return random.below(bank.read_weight + bank.transfer_weight) < bank.read_weight;
+}
+
 OperationSpec draw(const BankOptions& bank, Random& random) {
-  if (random.below(bank.read_weight + bank.transfer_weight) < bank.read_weight) return {"read"};
+  if (draws_read(bank, random)) return {"read"};
   const std::int64_t last = bank.accounts - 1;
   const std::int64_t from = random.between(0, bank.is_one_way ? last - 1 : last);
   const std::int64_t step = bank.is_one_way ? last - from : random.between(1, last);
@@ -67,7 +79,32 @@ OperationSpec draw(const BankOptions& bank, Random& random) {
                                   {"to", (from + step) % bank.accounts}})};
 }
 
+// No account's net payments exceed a third of the average balance. The rest is a margin for
+// transfers that take effect in another order than they are sent in.
+GeneratorPtr funded_load(const BankOptions& bank) {
+  using Allowances = std::vector<std::int64_t>;  // what each account may still pay
+  const std::int64_t allowance = std::max<std::int64_t>(1, bank.total / bank.accounts / 3);
+  return from_state(
+      Allowances(static_cast<std::size_t>(bank.accounts), allowance),
+      [bank](Allowances& allowances, const GeneratorContext& context) {
+        Random& random = *context.random;
+        if (draws_read(bank, random)) return std::optional(OperationSpec{"read"});
+        const auto left = [&](std::int64_t account) -> std::int64_t& {
+          return allowances[static_cast<std::size_t>(account)];
+        };
+        std::int64_t from = random.between(0, bank.accounts - 1);
+        while (left(from) == 0) from = (from + 1) % bank.accounts;
+        const std::int64_t to = (from + random.between(1, bank.accounts - 1)) % bank.accounts;
+        const std::int64_t amount = random.between(1, std::min(bank.max_transfer, left(from)));
+        left(from) -= amount;
+        left(to) += amount;
+        return std::optional(OperationSpec{
+            "transfer", Value::map({{"amount", amount}, {"from", from}, {"to", to}})});
+      });
+}
+
 GeneratorPtr bank_load(const BankOptions& bank) {
+  if (bank.is_funded) return funded_load(bank);
   return from_function([bank](const GeneratorContext& context) -> std::optional<OperationSpec> {
     return draw(bank, *context.random);
   });

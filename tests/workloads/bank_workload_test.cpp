@@ -125,6 +125,27 @@ TEST(BankWorkload, ACorrectBankIsValidAndEveryKindSucceeds) {
   }
 }
 
+TEST(BankWorkload, FundedTransfersSpendAtMostAThirdOfTheAverageBalance) {
+  RunPlan plan = bank_plan();
+  plan.workload_options.set("funded", true);
+  Workload workload = make_workload(plan);
+  std::map<std::int64_t, std::int64_t> changes;
+  int transfers = 0;
+  for (const Event& event : run_bank(plan, workload).events) {
+    if (event.type != EventType::invoke || event.f != "transfer") continue;
+    ++transfers;
+    const std::int64_t amount = event.value.integer_or("amount", 0);
+    ASSERT_GE(amount, 1);
+    ASSERT_GE(changes[event.value.integer_or("from", -1)] -= amount, -4);
+    changes[event.value.integer_or("to", -1)] += amount;
+  }
+  EXPECT_GT(transfers, 1'000);
+  EXPECT_EQ(changes.size(), 8u);
+
+  plan.workload_options.set("one_way", true);
+  EXPECT_THROW(make_workload(plan), UsageError);
+}
+
 TEST(BankWorkload, ABankThatLosesMoneyIsInvalid) {
   const RunPlan plan = bank_plan();
   Workload workload = make_workload(plan);

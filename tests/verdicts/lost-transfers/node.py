@@ -18,9 +18,14 @@ def route(method, path, _):
             return 200, next(shown for at, shown in reversed(snapshots) if at <= horizon)
         source, target, amount = map(int, path.split("/")[1:])
         source, target = (0 if mode == "no-from" else source), (0 if mode == "no-to" else target)
+        if balances[source] < amount and mode.startswith("fails"):
+            return 500, None
         if balances[source] < amount:
             return (200 if mode.startswith("silent") else 422 if mode == "loses" else 402), None
-        if next(transfers) == 3 and mode == "loses":
+        number = next(transfers)
+        if number == 3 and mode == "loses":
+            return 200, None
+        if mode == "fails-and-loses-late" and number > 100 and number % 10 == 0:
             return 200, None
         if mode == "silent-and-lossy" and (target, amount) == (7, 1) and source < 3:
             return 200, None
