@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "checkers/history/quoted_integer.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/suspicion.hpp"
@@ -91,6 +92,19 @@ IdFields fields_of_text(const std::string& text) {
   return fields;
 }
 
+// Returns an ID that was issued as a number and also as a string, or nil.
+Value id_with_two_types(const History& history) {
+  std::set<Value> quoted;
+  for (const Operation& one : history.operations()) {
+    const Value number = one.output.is_string() ? unquoted_integer(one.output) : Value();
+    if (number.is_integer() && one.output == Value(number.to_string())) quoted.insert(number);
+  }
+  for (const Operation& one : history.operations()) {
+    if (quoted.contains(one.output)) return one.output;
+  }
+  return {};
+}
+
 }  // namespace
 
 bool names_time(const std::string& field) {
@@ -144,6 +158,12 @@ void doubt_composite_ids(JudgedRun& run, const Options& client) {
               fmt::format("the responses seem to be batches of IDs, and {} is in two of them; ask "
                           "for one ID at a time, and name it in `client.answer`",
                           printable(twice_batched.to_string())));
+    run.judgement.validity = Validity::unknown;
+  } else if (const Value id = id_with_two_types(run.history); !id.is_nil()) {
+    add_doubt(*verdict, {UnknownCause::undecided, possible_anomaly},
+              fmt::format("one response has the ID {0}, and another \"{0}\"; that is a duplicate, "
+                          "unless the system's users tell numbers from strings",
+                          id.to_string()));
     run.judgement.validity = Validity::unknown;
   } else if (has_several_fields) {
     run.record.warnings.emplace_back(

@@ -8,8 +8,8 @@ namespace faultrig {
 // Matches the name of a field such as `createdOn` or `timestamp`, but not `update_id`.
 bool names_time(const std::string& field);
 
-// Makes a valid run unknown if two IDs are objects that differ only in metadata. Warns if IDs have
-// several fields, since any of them can hide a duplicate.
+// Makes a valid run unknown if two IDs are objects that differ only in metadata, or are 7 and "7".
+// Warns if IDs have several fields, since any of them can hide a duplicate.
 void doubt_composite_ids(JudgedRun& run, const Options& client);
 
 }  // namespace faultrig

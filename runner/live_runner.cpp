@@ -47,6 +47,7 @@
 #include "runner/machine/machine_turn.hpp"
 #include "runner/machine/vm_context.hpp"
 #include "runner/main_phase_cpu.hpp"
+#include "runner/merged_rows.hpp"
 #include "runner/misreadings/misreadings.hpp"
 #include "runner/missing_accounts.hpp"
 #include "runner/node_data.hpp"
@@ -220,6 +221,7 @@ class LiveRunner final : public InProcessRunner {
     if (has_user_setup(plan, experiment.manifest)) note_missing_accounts(run);
     warn_of_blind_spots(run, client);
     doubt_marked_rows(run, *clients);
+    doubt_merged_rows(run, client, clients->last_list);
     doubt_reused_etag(run, *clients);
     RunCosts& costs = *run.record.costs;
     costs.judging = std::chrono::steady_clock::now() - start;

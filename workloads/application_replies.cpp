@@ -67,7 +67,11 @@ Value as_number_if_possible(const Value& value) {
   const auto is_control = [](unsigned char c) { return c < ' ' && std::isspace(c) == 0; };
   if (!value.is_string() || std::ranges::any_of(value.as_string(), is_control)) return value;
   constexpr const char* digits = "0123456789";
-  const std::string plain = without_thousands_separators(value.as_string());
+  std::string plain = value.as_string();
+  if (const std::size_t first = plain.find_first_of(digits); first != plain.npos) {
+    const std::size_t size = plain.find_last_of(digits) + 1 - first;
+    plain.replace(first, size, without_thousands_separators(plain.substr(first, size)));
+  }
   std::string_view text = plain;
   if (const auto number = whole<std::int64_t>(text)) return *number;
   text.remove_prefix(std::min(text.find_first_of(digits), text.size()));

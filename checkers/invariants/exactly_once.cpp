@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "checkers/invariants/capped_list.hpp"
 #include "checkers/invariants/findings.hpp"
 
@@ -101,16 +102,40 @@ FinalReads final_reads_in(const History& history) {
 }
 
 // The rows of the last read that no client sent and that the first read lacked.
-std::size_t count_new_foreign_rows(const History& history, const FinalReads& reads,
-                                   const RequestFates& requests) {
-  if (reads.last == nullptr) return 0;
+std::vector<Value> unmatched_rows(const History& history, const FinalReads& reads,
+                                  const RequestFates& requests) {
+  if (reads.last == nullptr) return {};
   const auto first = std::ranges::find_if(history.operations(), [](const Operation& read) {
     return read.f == "read" && read.output.is_list();
   });
   const std::set<Value> old(first->output.as_list().begin(), first->output.as_list().end());
-  return static_cast<std::size_t>(std::ranges::count_if(
-      reads.last->output.as_list(),
-      [&](const Value& row) { return !old.contains(row) && !requests.contains(row); }));
+  std::vector<Value> rows = reads.last->output.as_list();
+  std::erase_if(rows, [&](const Value& row) { return old.contains(row) || requests.contains(row); });
+  return rows;
+}
+
+// A list may write larger numbers in another way, such as "1.024" or "1 024". It then has one
+// unmatched row for each request that seems to be missing. Returns "" if it does not.
+std::string why_rows_seem_misread(const std::vector<Value>& rows, const RequestFates& requests) {
+  constexpr std::size_t min_rows = 3;
+  std::set<Value> labels;
+  for (const Value& row : rows) {
+    if (row.is_string() && std::ranges::any_of(row.as_string(), is_ascii_digit)) labels.insert(row);
+  }
+  std::size_t acknowledged = 0, unseen = 0;
+  for (const auto& [element, request] : requests) {
+    if (request.first_read == nullptr) {
+      ++unseen;
+      acknowledged += request.acknowledged != nullptr ? 1 : 0;
+    } else if (acknowledged > 0) {
+      return "";  // a larger number was readable
+    }
+  }
+  if (acknowledged < min_rows || labels.size() < acknowledged || labels.size() > unseen) return "";
+  return fmt::format(
+      "the list seems to lack the last {}, but has as many new rows such as {}; have `client.read` "
+      "return each element as it was sent",
+      count_of(acknowledged, "acknowledged request"), shown(labels.begin()->to_string()));
 }
 
 // Returns the longest wait for the next arrival that ended during the final reads, plus a margin.
@@ -194,7 +219,7 @@ class ExactlyOnceChecker final : public Checker {
           watched_for_duplicates,
           fmt::format("{:.0f} s", std::chrono::duration<double>(final_reads.length()).count()));
     }
-    if (const std::size_t rows = count_new_foreign_rows(history, final_reads, requests); rows > 0) {
+    if (const std::size_t rows = unmatched_rows(history, final_reads, requests).size(); rows > 0) {
       statistics.emplace_back(new_foreign_rows, std::to_string(rows));
     }
     return std::move(findings).verdict(name(), "counting the effects of each request",
@@ -242,7 +267,7 @@ class ExactlyOnceChecker final : public Checker {
     }
     if (!last_arrival) {
       findings.leave_open(no_effect_seen);
-      if (count_new_foreign_rows(history, reads, requests) == 0) return;
+      if (unmatched_rows(history, reads, requests).empty()) return;
       return findings.leave_open(
           fmt::format("the list grew, with rows such as {}; a row counts only if its sole number "
                       "is the element",
@@ -253,8 +278,9 @@ class ExactlyOnceChecker final : public Checker {
         reads.last->invoke_time - std::max(*last_arrival, reads.first->invoke_time);
     const bool is_draining = *last_arrival > reads.first->invoke_time &&
                              idle < std::max(recent_arrival, batch_interval(requests, reads));
-    std::string doubt =
-        rules_.whole_reads ? "" : why_list_seems_capped(history, *reads.last, is_draining);
+    std::string doubt = why_rows_seem_misread(unmatched_rows(history, reads, requests), requests);
+    if (doubt.empty() && !rules_.whole_reads)
+      doubt = why_list_seems_capped(history, *reads.last, is_draining);
     if (doubt.empty()) doubt = why_too_early(reads, missing, idle);
     if (!doubt.empty()) return findings.leave_open(std::move(doubt));
     report_missing(reads, requests, missing, is_draining, findings);

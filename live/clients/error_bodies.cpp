@@ -70,6 +70,30 @@ bool is_unset_field(std::string_view text) {
          value.starts_with("[]");
 }
 
+bool states_lack_of_funds(const std::string& name, const Value& value) {
+  if (!value.is_string() ||
+      strings::contains_any(name, {"warn", "note", "notice", "hint", "alert", "last", "prev"}))
+    return false;
+  const std::string words = strings::replace_all(value.as_string(), "_", " ");
+  if (strings::contains(words, "waived")) return false;
+  return words == "nsf" || words == "no funds" || words == "insufficient" ||
+         (strings::contains_any(words, {"insufficient", "not enough"}) &&
+          strings::contains_any(words, {"funds", "balance", "money"}));
+}
+
+// Whether the lack of funds is the request's own result. Another field may be about a fee or a tip.
+bool has_lack_of_funds_as_result(const std::string& text) {
+  const auto is_result = [](const std::string& name, const Value& value) {
+    constexpr std::string_view names[] = {
+        "result",  "status", "state",  "outcome",       "code",        "reason",       "error",
+        "message", "msg",    "text",   "detail",        "description", "data",         "response",
+        "errors",  "err",    "cause",  "declinereason", "errorcode",   "errormessage", "declinecode"};
+    return strings::is_among(name, names) && states_lack_of_funds(name, value);
+  };
+  return has_body_field(text, is_result,
+                        {"data", "result", "response", "error", "errors", "transfer"});
+}
+
 }  // namespace
 
 bool has_only_key(const std::string& text) {
@@ -120,16 +144,7 @@ bool reports_lack_of_funds(const std::string& text) {
            strings::is_among(value.as_string(), words);
   };
   if (has_body_field(text, says_completed)) return false;
-  return has_body_field(text, [](const std::string& name, const Value& value) {
-    if (!value.is_string() ||
-        strings::contains_any(name, {"warn", "note", "notice", "hint", "alert", "last", "prev"}))
-      return false;
-    const std::string words = strings::replace_all(value.as_string(), "_", " ");
-    if (strings::contains(words, "waived")) return false;
-    return words == "nsf" || words == "no funds" || words == "insufficient" ||
-           (strings::contains_any(words, {"insufficient", "not enough"}) &&
-            strings::contains_any(words, {"funds", "balance", "money"}));
-  });
+  return has_body_field(text, states_lack_of_funds);
 }
 
 bool may_report_transfer(const std::string& text) {
@@ -137,9 +152,12 @@ bool may_report_transfer(const std::string& text) {
       R"(\b(done|success|successful|successfully|succeeded|completed?|transferred|sent|ok)\b)");
   static const LogExpression negation(R"(\b(not|cannot|no|never|unable)\b|n't|fail|declin)");
   const auto claims_success = [](const std::string& name, const Value& value) {
+    if (name == "status" || name == "result")
+      return value == Value("ok") || value == Value("success");
     return (name == "ok" || name == "success") && value == Value(true);
   };
   const bool has_flag = has_body_field(text, claims_success);
+  if (has_flag && !has_lack_of_funds_as_result(text)) return true;
   return has_body_field(text, [&](const std::string&, const Value& value) {
     if (!value.is_string() || !strings::contains_any(value.as_string(), {"insuffic", "enough"}))
       return false;
@@ -184,6 +202,11 @@ bool is_error_text(const std::string& text) {
 bool mentions_duplicate(const std::string& text) {
   std::string lower = strings::lower_case(text);
   if (strings::contains_any(lower, {"try again", "retry later", "please retry"})) return false;
+  // The search for a duplicate may itself have failed.
+  if (strings::contains_any(lower, {"duplicate check:", "i/o timeout", "deadline exceeded",
+                                    "connection refused", "connection reset", "broken pipe"})) {
+    return false;
+  }
   // These phrases do not say that an earlier request has taken effect.
   for (const char* other : {"clients already", "not exists", "no longer exists"})
     lower = strings::replace_all(lower, other, "");

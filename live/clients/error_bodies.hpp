@@ -29,7 +29,8 @@ bool has_only_key(const std::string& text);
 bool reports_deleted_row(const std::string& text, const std::string& path = "");
 // Matches a code such as "insufficient_funds", unless it is the name of a field.
 bool reports_lack_of_funds(const std::string& text);
-// Whether such a text follows a success, as in "Done. Not enough money for another transfer."
+// Whether such a text follows a success, as in "Done. Not enough money for another transfer.", or
+// stands in a side field of a body that reports a success.
 bool may_report_transfer(const std::string& text);
 
 // Matches text that contains "duplicate", "already" or "exists".

@@ -150,19 +150,35 @@ bool is_true_or_positive(const Value& value) {
   return is_true_flag(value) || (number.is_number() && number > Value(0));
 }
 
+bool names_effect(const Value& value) {
+  constexpr std::string_view effects[] = {"succeeded", "paid",    "charged", "captured", "sent",
+                                          "delivered", "shipped", "issued",  "booked"};
+  return value.is_string() && strings::is_among(strings::lower_case(value.as_string()), effects);
+}
+
+// One of several statuses, in an object or in columns, may have failed while another succeeded.
+bool has_successful_part(const Value& statuses) {
+  const auto has_succeeded = [](const Value& part) {
+    return names_effect(part) || marks_success({"", part});
+  };
+  if (statuses.is_list()) return std::ranges::any_of(statuses.as_list(), has_succeeded);
+  return statuses.is_map() &&
+         std::ranges::any_of(statuses.as_map(), has_succeeded, &Value::Field::second);
+}
+
 // A canceled order may have been charged all the same.
 bool has_lasting_effect(const Value& row) {
+  if (row.is_list()) return has_successful_part(row);
   if (const Value* const attributes = row.find("attributes")) {
     if (has_lasting_effect(*attributes)) return true;
   }
   const auto is_effect = [](const Value::Field& field) {
     const std::string name = strings::lower_case(field.first);
+    if (field.second.is_map() && (name == "status" || name == "state"))
+      return has_successful_part(field.second);
     if (is_status(field)) {
-      constexpr std::string_view effects[] = {"succeeded", "paid",    "charged", "captured", "sent",
-                                              "delivered", "shipped", "issued",  "booked"};
       return (strings::contains_any(name, {"payment", "charge"}) && marks_success(field)) ||
-             (name == "status" &&
-              strings::is_among(strings::lower_case(field.second.as_string()), effects));
+             (name == "status" && names_effect(field.second));
     }
     return strings::contains_any(name, {"applied", "paid", "charged", "captured"}) &&
            !strings::contains(name, "unpaid") && is_true_or_positive(field.second);

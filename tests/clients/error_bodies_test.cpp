@@ -131,6 +131,18 @@ TEST(ErrorBodies, a_canceled_row_may_say_in_other_words_that_it_was_paid) {
   EXPECT_FALSE(is_uncertain(R"("amount_paid":0,"order_status":"paid")"));
 }
 
+TEST(ErrorBodies, a_row_with_a_failed_and_a_successful_status_is_uncertain) {
+  const auto is_uncertain = [](const std::string& rows, const char* path) {
+    std::vector<MarkedRow> uncertain;
+    without_failed_attempts(rows, path, &uncertain);
+    return !uncertain.empty();
+  };
+  EXPECT_TRUE(is_uncertain(R"([{"n":1},{"n":1,"status":{"pay":"paid","mail":"failed"}}])", "*.n"));
+  EXPECT_FALSE(is_uncertain(R"([{"n":1},{"n":1,"status":{"id":3,"name":"failed"}}])", "*.n"));
+  EXPECT_TRUE(is_uncertain(R"([[1,"captured","sent"],[1,"captured","skipped"]])", "*.0"));
+  EXPECT_FALSE(is_uncertain(R"([[1,"captured","sent"],[1,"failed","skipped"]])", "*.0"));
+}
+
 TEST(ErrorBodies, a_row_flagged_as_a_duplicate_may_still_be_a_second_charge) {
   for (const std::string status : {"captured", "ignored"}) {
     std::vector<MarkedRow> uncertain;
@@ -171,6 +183,8 @@ TEST(ErrorBodies, a_failure_is_an_acknowledgment_only_if_the_request_has_already
 TEST(ErrorBodies, what_has_already_happened_to_a_resource_is_no_duplicate) {
   EXPECT_FALSE(mentions_duplicate("transaction has already been committed or rolled back"));
   EXPECT_FALSE(mentions_duplicate("the client was already released to the pool"));
+  EXPECT_FALSE(mentions_duplicate(R"({"ok":false,"error":"duplicate check: EOF"})"));
+  EXPECT_FALSE(mentions_duplicate("cannot tell whether it exists: connection refused"));
   EXPECT_TRUE(mentions_duplicate(R"({"error":"already charged","status":"failed"})"));
 }
 
@@ -202,6 +216,9 @@ TEST(ErrorBodies, marks_about_something_else_do_not_count) {
   EXPECT_TRUE(reports_lack_of_funds(R"({"message": "insufficient funds"})"));
   EXPECT_TRUE(may_report_transfer(R"({"message": "Transfer done. Not enough money for more."})"));
   EXPECT_TRUE(may_report_transfer(R"({"ok": true, "text": "Moved 5; insufficient funds left"})"));
+  EXPECT_TRUE(may_report_transfer(R"({"status": "success", "round_up": "insufficient_funds"})"));
+  EXPECT_TRUE(may_report_transfer(R"({"ok": true, "tip": {"error": "insufficient funds"}})"));
+  EXPECT_FALSE(may_report_transfer(R"({"status": "ok", "data": {"code": "insufficient_funds"}})"));
   EXPECT_FALSE(may_report_transfer(R"({"ok": true, "result": "insufficient_funds"})"));
   EXPECT_FALSE(may_report_transfer(R"({"ok": true, "text": "Not sent: insufficient funds"})"));
   EXPECT_EQ(without_failed_attempts(R"([{"node":{"n":1,"status":"failed"}},{"node":{"n":1}}])",

@@ -49,6 +49,20 @@ TEST(ExactlyOnce, counts_the_effects_of_retried_requests) {
   EXPECT_EQ(verdict(false, 6, Value::list({"order-1"})), "unknown");
 }
 
+TEST(ExactlyOnce, doubts_a_stall_if_each_missing_request_has_an_unmatched_row) {
+  const auto verdict = [](const Value& shown) {
+    std::vector<ApplicationStep> steps = {{0, "read", {}, Value::list({})}};
+    for (int element = 999; element <= 1002; ++element) steps.push_back({0, "add", element});
+    steps.push_back({1, "read", "final", shown});
+    steps.push_back({7, "read", "final", shown});
+    return application_verdict(
+        *make_exactly_once_checker({.within = std::chrono::seconds(5), .whole_reads = true}), steps);
+  };
+  EXPECT_EQ(verdict(Value::list({999, "1 000", "1 001", "1 002"})), "unknown");
+  EXPECT_EQ(verdict(Value::list({999, "digest 1 of 2"})), "stalled");
+  EXPECT_EQ(verdict(Value::list({999, "1 1", "1 2", "1 3", "1 4"})), "stalled");
+}
+
 TEST(ExactlyOnce, cites_the_read_that_returned_a_duplicate_first) {
   HistoryBuilder history;
   std::int64_t index = 0;
