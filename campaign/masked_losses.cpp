@@ -263,6 +263,17 @@ ControlResult MaskedLossControls::check_unknown_outcomes(const Trial& trial, con
     take_turn(plan.workload, no_faults_kind, 1);
     return {};
   }
+  const auto shows_nothing = [](const Verdict& verdict) {
+    return verdict.why.cause == UnknownCause::nothing_shown;
+  };
+  const auto blames_setup = [](const Verdict& verdict) {
+    return verdict.why.subject == suspect_setup;
+  };
+  // No loss is hidden here: every update is missing, and the run says which request to check.
+  if (std::ranges::any_of(trial.result.verdicts, shows_nothing) &&
+      std::ranges::any_of(trial.result.verdicts, blames_setup)) {
+    return {};
+  }
   const std::uint64_t unknown = unknown_anonymous_updates(trial.result);
   if (is_scripted(plan) || !plan.workload_script.empty() || unknown < min_unknown_outcomes) {
     return {};

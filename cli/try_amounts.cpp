@@ -14,7 +14,14 @@ void BalanceComparison::on_event(const Event& event) {
     ledger_.note_outcome(transfer_, event.type == EventType::ok ? Outcome::ok : Outcome::fail);
   } else if (event.f == "read" && event.type == EventType::ok && event.value.is_map()) {
     const auto is_whole = [](const auto& account) { return account.second.is_integer(); };
-    if (!std::ranges::all_of(event.value.as_map(), is_whole)) {
+    const auto is_null = [](const auto& account) {
+      return account.second.is_nil() || account.second == Value("NaN");
+    };
+    if (!transfer_.is_nil() && std::ranges::any_of(event.value.as_map(), is_null)) {
+      problem_ =
+          "A balance is null or NaN after a transfer. Check the field that holds {amount} in "
+          "`client.transfer`.";
+    } else if (!std::ranges::all_of(event.value.as_map(), is_whole)) {
       problem_ =
           "A balance is not a whole number. Use one unit for amounts and balances, as with "
           "{amount}00 for an API that takes cents.";

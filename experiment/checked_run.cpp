@@ -71,6 +71,33 @@ void doubt_misread_redirects(const RunRecord& record, Judgement& judgement) {
       judgement, UnknownCause::undecided);
 }
 
+// A server may apply a part of a request that it rejects, as by making a row with default values.
+void doubt_effects_of_wrong_requests(JudgedRun& run, const Workload& workload) {
+  const auto& error = run.record.environment_error;
+  if (run.judgement.validity != Validity::invalid || !error ||
+      !strings::contains(error->message, "before any fault, and never worked")) {
+    return;
+  }
+  const auto is_successful_update = [](const Operation& one) {
+    return one.outcome == Outcome::ok && one.f != "read" && one.f != "dequeue";
+  };
+  const auto is_about_data = [&](const Verdict& verdict) {
+    return verdict.validity != Validity::invalid ||
+           std::ranges::any_of(workload.checkers,
+                               [&](const auto& one) { return one->name() == verdict.checker; });
+  };
+  const auto is_rejected_update = [&](const Operation& one) {
+    return one.f != "read" && strings::contains(error->message, fmt::format("the `{}` ", one.f));
+  };
+  if (std::ranges::any_of(run.history.operations(), is_successful_update) ||
+      std::ranges::none_of(run.history.operations(), is_rejected_update) ||
+      !std::ranges::all_of(run.judgement.verdicts, is_about_data)) {
+    return;
+  }
+  downgrade_anomalies("the rejected requests may have changed the data", run.judgement,
+                      UnknownCause::undecided);
+}
+
 // Whether broken invariants of this kind are the run's only anomalies.
 bool breaks_only(bool (*is_of_kind)(const BrokenInvariant&), const RunRecord& record,
                  const Judgement& judgement) {
@@ -262,6 +289,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   doubt_fickle_nodes(run.record, run.judgement);
   doubt_run_on_failed_disk(run.record, run.judgement);
   doubt_misread_redirects(run.record, run.judgement);
+  doubt_effects_of_wrong_requests(run, workload);
   doubt_backlog_without_work(run.record, run.judgement);
   doubt_invariants_that_never_held(run.record, run.judgement);
   doubt_failed_membership_command(run.record, run.judgement);

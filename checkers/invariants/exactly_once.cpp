@@ -110,7 +110,8 @@ std::vector<Value> unmatched_rows(const History& history, const FinalReads& read
   });
   const std::set<Value> old(first->output.as_list().begin(), first->output.as_list().end());
   std::vector<Value> rows = reads.last->output.as_list();
-  std::erase_if(rows, [&](const Value& row) { return old.contains(row) || requests.contains(row); });
+  std::erase_if(rows,
+                [&](const Value& row) { return old.contains(row) || requests.contains(row); });
   return rows;
 }
 

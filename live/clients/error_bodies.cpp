@@ -75,7 +75,10 @@ bool states_lack_of_funds(const std::string& name, const Value& value) {
       strings::contains_any(name, {"warn", "note", "notice", "hint", "alert", "last", "prev"}))
     return false;
   const std::string words = strings::replace_all(value.as_string(), "_", " ");
-  if (strings::contains(words, "waived")) return false;
+  if (strings::contains_any(words, {"waived", " if ", " when "}) ||
+      strings::contains_any(name, {"policy", "rule", "setting"})) {
+    return false;
+  }
   return words == "nsf" || words == "no funds" || words == "insufficient" ||
          (strings::contains_any(words, {"insufficient", "not enough"}) &&
           strings::contains_any(words, {"funds", "balance", "money"}));
@@ -85,9 +88,10 @@ bool states_lack_of_funds(const std::string& name, const Value& value) {
 bool has_lack_of_funds_as_result(const std::string& text) {
   const auto is_result = [](const std::string& name, const Value& value) {
     constexpr std::string_view names[] = {
-        "result",  "status", "state",  "outcome",       "code",        "reason",       "error",
-        "message", "msg",    "text",   "detail",        "description", "data",         "response",
-        "errors",  "err",    "cause",  "declinereason", "errorcode",   "errormessage", "declinecode"};
+        "result",    "status",       "state",      "outcome", "code",   "reason",
+        "error",     "message",      "msg",        "text",    "detail", "description",
+        "data",      "response",     "errors",     "err",     "cause",  "declinereason",
+        "errorcode", "errormessage", "declinecode"};
     return strings::is_among(name, names) && states_lack_of_funds(name, value);
   };
   return has_body_field(text, is_result,

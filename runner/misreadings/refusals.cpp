@@ -1,16 +1,20 @@
-// Readings under which some responses with a 2xx status were refusals or errors.
+// Readings under which some responses with a 2xx status were taken for the wrong outcome.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
 #include <functional>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
+#include "harness/run/operation_errors.hpp"
 #include "live/clients/error_bodies.hpp"
 #include "runner/misreadings/responses.hpp"
 
@@ -392,6 +396,40 @@ std::string explain_by_refusals(const InvalidRun& run) {
     return fmt::format("{}, but they may be refusals; {}", describe_group(group, run), remedy);
   }
   return explain_by_all_refusals(negatives, run);
+}
+
+std::string explain_by_supposed_declines(const InvalidRun& run) {
+  if (run.record().plan.workload != "bank") return "";
+  const std::vector<Operation> operations = run.copy_of_operations();
+  std::map<std::string, std::vector<std::size_t>> by_words;
+  std::size_t declines = 0;
+  for (std::size_t index = 0; index < operations.size(); ++index) {
+    const Operation& one = operations[index];
+    if (!is_declined_transfer(one.outcome, one.error)) continue;
+    ++declines;
+    std::string words = one.error.value_or("");
+    if (http_status_in(words) / 100 != 2) continue;
+    std::vector<std::string_view> parts = strings::words(words, " \",:{}");
+    std::erase_if(parts, [](auto word) { return word.find_first_of("0123456789") != word.npos; });
+    by_words[fmt::format("{}", fmt::join(parts, " "))].push_back(index);
+  }
+  for (const auto& [words, group] : by_words | std::views::take(max_readings)) {
+    // A bank that declines nothing is hardly checked, so the reading would prove little.
+    if (group.size() == declines) continue;
+    std::vector<Operation> accepted = operations;
+    for (const std::size_t index : group) {
+      accepted[index].outcome = Outcome::ok;
+      accepted[index].output = accepted[index].input;
+      accepted[index].error.reset();
+    }
+    if (run.recheck(accepted) != Validity::valid) continue;
+    const std::string error = operations[group.front()].error.value_or("");
+    return fmt::format(
+        "there is an anomaly only if responses to `transfer` like `{}` are refusals ({} of them), "
+        "but they may be successes; have the server leave that text out, or use a client program",
+        printable(error.substr(error.find("status ")), 200), group.size());
+  }
+  return "";
 }
 
 // Unlike a refusal, an error can hit any kind of request, and leaves its outcome unknown.

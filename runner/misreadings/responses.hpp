@@ -75,6 +75,9 @@ bool has_own_result(const InvalidRun& run, const std::string& f);
 // Returns advice if the anomaly disappears when some responses with a 2xx status, or some results
 // of a script, count as refusals, and otherwise "". See refusals.cpp.
 std::string explain_by_refusals(const InvalidRun& run);
+// Returns advice if a bank's anomaly disappears when some responses with a 2xx status, whose text
+// was taken for a lack of funds, count as successes, and otherwise "".
+std::string explain_by_supposed_declines(const InvalidRun& run);
 // Returns advice if the anomaly disappears when responses with an unusual status in their body
 // count as having an unknown outcome, and otherwise "".
 std::string explain_by_error_codes(const InvalidRun& run);
@@ -124,6 +127,8 @@ std::string explain_by_subtraction(const InvalidRun& run);
 // Returns advice if a counter was a number until the first add and null from then on, and otherwise
 // "".
 std::string explain_by_null_count(const InvalidRun& run);
+// Returns advice if a bank's balances only ever changed to null or NaN, and otherwise "".
+std::string explain_by_null_balances(const InvalidRun& run);
 // Returns advice if every read of a list returned null, and otherwise "".
 std::string explain_by_null_list(const InvalidRun& run);
 // Returns advice if a bank's balances have fractions but keep their total, and otherwise "".

@@ -461,6 +461,28 @@ std::string explain_by_null_count(const InvalidRun& run) {
          "check the name of the field or parameter that holds {delta} in `client.add`";
 }
 
+std::string explain_by_null_balances(const InvalidRun& run) {
+  if (run.record().plan.workload != "bank" || !run.responses().contains("read") ||
+      !run.responses().contains("transfer")) {
+    return "";
+  }
+  std::map<std::string, Value> first_balances;
+  bool has_null = false;
+  for (const SuccessResponse& read : run.responses().at("read")) {
+    for (const auto& [account, balance] : run.operation_of(read).output.as_map()) {
+      if (balance.is_nil() || balance == Value("NaN")) {
+        has_null = has_null || run.precedes_faults(read);
+      } else if (first_balances.try_emplace(account, balance).first->second != balance) {
+        return "";
+      }
+    }
+  }
+  if (!has_null) return "";
+  return "balances became null or NaN, and never another number, as they do if the server finds no "
+         "amount; check the name of the field or parameter that holds {amount} in "
+         "`client.transfer`";
+}
+
 // An API may take cents and show dollars. Its balances then have fractions, but a constant total.
 std::string explain_by_fractions(const InvalidRun& run) {
   if (run.record().plan.workload != "bank" || !run.responses().contains("read")) return "";

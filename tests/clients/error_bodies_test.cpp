@@ -213,6 +213,7 @@ TEST(ErrorBodies, marks_about_something_else_do_not_count) {
   EXPECT_FALSE(reports_lack_of_funds(R"({"status": "completed", "next": "insufficient funds"})"));
   EXPECT_FALSE(reports_lack_of_funds(R"({"status": "posted", "next": "insufficient funds"})"));
   EXPECT_FALSE(reports_lack_of_funds(R"({"fee": {"reason": "waived: insufficient balance"}})"));
+  EXPECT_FALSE(reports_lack_of_funds(R"({"id": 7, "mode": "reject_if_insufficient_funds"})"));
   EXPECT_TRUE(reports_lack_of_funds(R"({"message": "insufficient funds"})"));
   EXPECT_TRUE(may_report_transfer(R"({"message": "Transfer done. Not enough money for more."})"));
   EXPECT_TRUE(may_report_transfer(R"({"ok": true, "text": "Moved 5; insufficient funds left"})"));

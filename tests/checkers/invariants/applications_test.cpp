@@ -56,7 +56,8 @@ TEST(ExactlyOnce, doubts_a_stall_if_each_missing_request_has_an_unmatched_row) {
     steps.push_back({1, "read", "final", shown});
     steps.push_back({7, "read", "final", shown});
     return application_verdict(
-        *make_exactly_once_checker({.within = std::chrono::seconds(5), .whole_reads = true}), steps);
+        *make_exactly_once_checker({.within = std::chrono::seconds(5), .whole_reads = true}),
+        steps);
   };
   EXPECT_EQ(verdict(Value::list({999, "1 000", "1 001", "1 002"})), "unknown");
   EXPECT_EQ(verdict(Value::list({999, "digest 1 of 2"})), "stalled");

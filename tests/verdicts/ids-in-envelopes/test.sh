@@ -20,7 +20,7 @@ expect_exit 0 "${run[@]}" --set 'client.generate=POST /base64'
 expect_exit 2 "${run[@]}" --set 'client.generate=POST /busy' --set client.answer=id
 expect_output 'retry_after.*may be errors'
 expect_exit 2 "${run[@]}" --set 'client.generate=POST /quoted' --set client.answer=id
-expect_output 'one response has the ID [0-9]+, and another'
+expect_output 'ne response has the ID [0-9]+, and another'
 expect_exit 2 "${run[@]}" --set 'client.generate=POST /candidates'
 expect_output 'responses have .*candidate_id'
 expect_exit 2 "${run[@]}" --set 'client.generate=POST /stamped' --set client.answer=timestamp

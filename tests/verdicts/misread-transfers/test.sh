@@ -1,0 +1,13 @@
+# shellcheck shell=bash
+# The server is not blamed for what we misread, nor for the effects of a wrong request.
+require python3
+run=(faultrig run ./target.toml --faults none --rate 300 --seed 1)
+expect_exit 2 "${run[@]}" --duration 2s --set workload.within_ms=500
+expect_output 'Not enough money left.*may be successes'
+
+misnamed='client.transfer=POST /transfer {"from": {from}, "to": {to}, "sum": {amount}}'
+expect_exit 2 "${run[@]}" --duration 2s --set workload.within_ms=500 --set "$misnamed"
+expect_output 'holds .amount. in .client.transfer'
+
+expect_exit 3 "${run[@]}" --workload set --set 'client.read=GET /rows' --duration 6s
+expect_output 'no such column'
