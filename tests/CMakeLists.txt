@@ -36,14 +36,15 @@ if(TARGET faultrig_headers_tests)
 endif()
 
 # faultrig_tests(NAME FOLDER [DEPENDS target...] [PROPERTIES property value...]
-#                [IN_CONTAINERS pattern] [INTEGRATION pattern...] [EXCLUDE folder...])
+#                [IN_CONTAINERS pattern] [INTEGRATION pattern...] [SLOW pattern...] [EXCLUDE folder...])
 # Tests are quick unless they match INTEGRATION, a filter of GoogleTest; with `*`, the program is not built for them.
+# Tests that match SLOW are nightly.
 # Property tests use a fixed seed; RC_PARAMS="seed=N" selects another.
 # Tests that match IN_CONTAINERS share a Docker engine, so ctest runs them as one test, NAME.in_containers.
 # resources.json limits the number of concurrent engines and live runs. Tests that queue for a resource get a high COST
 # so that they start first, especially those for the engine, whose queue is the longest.
 function(faultrig_tests name folder)
-  cmake_parse_arguments(PARSE_ARGV 2 suite "" "IN_CONTAINERS" "DEPENDS;PROPERTIES;INTEGRATION;EXCLUDE")
+  cmake_parse_arguments(PARSE_ARGV 2 suite "" "IN_CONTAINERS" "DEPENDS;PROPERTIES;INTEGRATION;SLOW;EXCLUDE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*_test.cpp
        ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*_support.cpp)
   list(REMOVE_ITEM sources ${shared_support})
@@ -75,6 +76,11 @@ function(faultrig_tests name folder)
     set(timeout 1800)  # a simulation takes about 25 times as long under TSan
   endif()
   set(discovery ${name}_tests DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60)
+  if(suite_SLOW)
+    list(JOIN suite_SLOW : slow)
+    gtest_discover_tests(${discovery} TEST_FILTER ${slow} PROPERTIES TIMEOUT ${timeout} ${suite_PROPERTIES} LABELS slow)
+    string(APPEND registered_separately :${slow})
+  endif()
   list(JOIN suite_INTEGRATION : integration)
   if(integration)
     gtest_discover_tests(${discovery} TEST_FILTER ${integration}-${registered_separately}
@@ -132,6 +138,10 @@ add_dependencies(suite_tests faultrig ${bundled_targets})
 faultrig_tests(grading grading DEPENDS faultrig_test_support faultrig_commands
                INTEGRATION MitLabs.* ClassOfTen.* GradedThreads.* WorkWithThreads.* SimulatedGoroutines.* SimulatedNode.*
                            LongBuild.* ShippedLabs.* Starters.* StudentModels.* TimeLimits.*
+               # Each of these holds up all other live runs for about a minute or more.
+               SLOW MitLabs.grade_the_key_value_services MitLabs.give_no_points_for_snapshots_*
+                    MitLabs.name_the_line_at_which_* MitLabs.grade_the_single_server_* MitLabs.take_trees_of_*
+                    MitLabs.ask_for_no_progress_* MitLabs.check_the_sequential_contracts
                PROPERTIES RESOURCE_GROUPS runs:2 TIMEOUT 900 COST 2000)
 add_dependencies(grading_tests faultrig ${bundled_targets})
 # All solutions of MIT's labs, among them the correct but unusual ones, which must get full marks.

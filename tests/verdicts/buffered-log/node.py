@@ -1,1 +1,1 @@
-../replicated-store/node.py
+../slow/replicated-store/node.py

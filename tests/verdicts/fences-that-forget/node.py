@@ -1,1 +1,1 @@
-../fences-in-other-words/node.py
+../slow/fences-in-other-words/node.py

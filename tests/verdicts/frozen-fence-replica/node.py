@@ -1,1 +1,1 @@
-../fenced-values/node.py
+../slow/fenced-values/node.py

@@ -1,1 +1,1 @@
-../lost-transfers/node.py
+../slow/lost-transfers/node.py

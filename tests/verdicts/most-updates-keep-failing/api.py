@@ -1,1 +1,1 @@
-../adds-stay-declined/api.py
+../slow/adds-stay-declined/api.py

@@ -1,1 +1,1 @@
-../replicated-store/web.py
+../slow/replicated-store/web.py

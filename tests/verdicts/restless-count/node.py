@@ -1,1 +1,1 @@
-../existing-count/node.py
+../slow/existing-count/node.py

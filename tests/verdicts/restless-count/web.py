@@ -1,1 +1,1 @@
-../existing-count/web.py
+../slow/existing-count/web.py

@@ -1,1 +1,1 @@
-../existing-values/node.py
+../slow/existing-values/node.py

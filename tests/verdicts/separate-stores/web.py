@@ -1,1 +1,1 @@
-../existing-values/web.py
+../slow/existing-values/web.py

@@ -1,1 +1,1 @@
-../soft-refusals/node.py
+../slow/soft-refusals/node.py

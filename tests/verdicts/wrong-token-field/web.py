@@ -1,1 +1,1 @@
-../soft-refusals/web.py
+../slow/soft-refusals/web.py

@@ -1,1 +1,1 @@
-../../adds-stay-declined/api.py
+../adds-stay-declined/api.py

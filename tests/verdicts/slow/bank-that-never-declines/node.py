@@ -1,1 +1,1 @@
-../../lost-transfers/node.py
+../lost-transfers/node.py

@@ -1,1 +1,1 @@
-../../ids-in-envelopes/node.py
+../ids-in-envelopes/node.py

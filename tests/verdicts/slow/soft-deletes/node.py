@@ -1,1 +1,1 @@
-../../marked-rows/node.py
+../marked-rows/node.py

@@ -1,1 +1,1 @@
-../../replicated-store/node.py
+../replicated-store/node.py

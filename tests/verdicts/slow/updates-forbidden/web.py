@@ -1,1 +1,1 @@
-../../replicated-store/web.py
+../replicated-store/web.py

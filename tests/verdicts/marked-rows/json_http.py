@@ -1,1 +1,0 @@
-../common/json_http.py

@@ -1,0 +1,1 @@
+../../common/json_http.py

@@ -1,1 +1,0 @@
-../applications/web.py
