@@ -32,6 +32,7 @@ constexpr std::string_view lost_replies_kind = "with only lost replies";
 constexpr std::string_view reply_bursts_kind = "with short bursts of lost replies";
 constexpr std::string_view one_way_kind = "with lost replies to one-way transfers";
 constexpr std::string_view funded_kind = "whose transfers all have funds";
+constexpr std::string_view funded_kills_kind = "with the same kills and funded transfers";
 constexpr std::string_view late_dequeues_kind = "that dequeues only after healing";
 
 constexpr const char* advice_on_waits =
@@ -182,6 +183,30 @@ std::string why_load_may_explain(const Finding& finding, std::string_view kind, 
   return "so did one without faults; if the queue has a size limit or an expiry time, raise it";
 }
 
+// Returns what a control run with funded transfers means for `trial`.
+ControlResult funded_result(const Trial& trial, Trial run, std::string_view kind) {
+  const auto reason = [&](const std::string& outcome) {
+    return fmt::format(
+        "lost transfers can hide among those without funds, and a control run {} {}{}", kind,
+        outcome, pointer_to_control(trial, run));
+  };
+  const std::string check(checks::activity);
+  if (run.result.validity == Validity::invalid) {
+    const Finding finding = run.result.findings.front();
+    // A bank may ignore transfers of 1 on purpose, or reorder a large batch.
+    const bool has_lost = finding.check == TransfersChecker::verdict_name;
+    return {reason(has_lost ? "lost or repeated some"
+                            : fmt::format("showed `{}`", shown(finding.name()))),
+            check, std::move(run), !has_lost && kind == funded_kind};
+  }
+  if (const std::string why = why_unfinished(run); !why.empty()) {
+    return {reason("did not finish: " + why), check};
+  }
+  const Verdict* const suspicion = suspicion_in(run.result.verdicts);
+  if (suspicion == nullptr || suspicion->checker != TransfersChecker::verdict_name) return {};
+  return {reason("points to a bug: " + suspicion->reasons.front()), check};
+}
+
 }  // namespace
 
 bool MaskedLossControls::take_turn(const std::string& workload, std::string_view kind,
@@ -199,37 +224,41 @@ ControlResult MaskedLossControls::check(const Trial& trial, const RunPlan& plain
 
 ControlResult MaskedLossControls::check_funded_transfers(const Trial& trial, RunPlan plan,
                                                          const MakeControlRun& make) {
-  constexpr const char* transfers = TransfersChecker::verdict_name;
-  if (plan.workload != "bank" || !plan.workload_options.boolean("check_transfers", false) ||
-      trial.result.validity != Validity::valid ||
-      std::ranges::count(trial.result.verdicts, transfers, &Verdict::checker) > 0 ||
-      !take_turn(plan.workload, funded_kind, 1)) {
+  Options& options = plan.workload_options;
+  if (plan.workload != "bank" || trial.result.validity != Validity::valid ||
+      !options.boolean("check_transfers", false) || !options.boolean("final_reads", true) ||
+      options.boolean("funded", false)) {
     return {};
   }
-  plan.duration = std::min(plan.duration, max_length_without_faults);
+  const bool was_checked = std::ranges::count(trial.result.verdicts, TransfersChecker::verdict_name,
+                                              &Verdict::checker) > 0;
+  if (was_checked && (options.boolean("may_overdraw", false) ||
+                      !analyze_history(trial, may_have_ignored_transfers))) {
+    return {};
+  }
   plan.keep_last = {};
-  plan.fault_script.clear();
-  plan.workload_options.set("one_way", false);
-  plan.workload_options.set("funded", true);
-  plan.workload_options.set("max_transfer", 1);
-  Trial run = make(std::move(plan), funded_kind);
-  const auto reason = [&](const std::string& outcome) {
-    return fmt::format("lost transfers could not be checked, and a control run {} {}{}",
-                       funded_kind, outcome, pointer_to_control(trial, run));
-  };
-  if (run.result.validity == Validity::invalid) {
-    const Finding finding = run.result.findings.front();
-    // A bank may ignore transfers of 1 on purpose.
-    const bool is_confirmed = finding.check != transfers;
-    return {reason(fmt::format("showed `{}`", shown(finding.name()))),
-            std::string(checks::activity), std::move(run), is_confirmed};
+  options.set("one_way", false);
+  options.set("funded", true);
+  options.set("max_transfer", 1);
+  if (take_turn(plan.workload, funded_kind, 1)) {
+    RunPlan calm = plan;
+    calm.duration = std::min(plan.duration, max_length_without_faults);
+    calm.fault_script.clear();
+    ControlResult result = funded_result(trial, make(std::move(calm), funded_kind), funded_kind);
+    if (!result.reason.empty()) return result;
   }
-  if (const std::string why = why_unfinished(run); !why.empty()) {
-    return {reason("did not finish: " + why), std::string(checks::activity)};
+  // Other faults would mostly add unknown outcomes.
+  std::set<std::string> kills;
+  for (const FaultRecord& fault : trial.run.record.faults) {
+    if (fault.took_effect && fault.kills_nodes()) kills.insert(fault.kind);
   }
-  const Verdict* const suspicion = suspicion_in(run.result.verdicts);
-  if (suspicion == nullptr || suspicion->checker != transfers) return {};
-  return {reason("points to a bug: " + suspicion->reasons.front()), std::string(checks::activity)};
+  std::erase_if(plan.fault_script,
+                [&](const Options& step) { return !kills.contains(step.text("fault", "")); });
+  if (plan.fault_script.empty() || plan.duration > max_length_without_faults ||
+      !take_turn(plan.workload, funded_kills_kind, 1)) {
+    return {};
+  }
+  return funded_result(trial, make(std::move(plan), funded_kills_kind), funded_kills_kind);
 }
 
 ControlResult MaskedLossControls::check_deleted_values(const Trial& trial, RunPlan plan,

@@ -24,7 +24,7 @@ class MaskedLossControls {
                       const MakeControlRun& make);
 
  private:
-  // Makes a control run in which every transfer has funds, if the run could not check its own.
+  // Makes control runs in which every transfer has funds, if the bank may have ignored others.
   ControlResult check_funded_transfers(const Trial& trial, RunPlan plan,
                                        const MakeControlRun& make);
   // Makes a control run without faults, if deleted values were read and nodes were restarted.

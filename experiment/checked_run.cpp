@@ -179,21 +179,31 @@ void note_declined_final_reads(JudgedRun& run) {
   }
 }
 
-// A run that is unknown for lack of useful reads quotes the error that those mostly got instead.
+// A run that is unknown for lack of useful reads, or of any update, quotes the error that those
+// mostly got instead.
 void quote_usual_error(JudgedRun& run) {
   constexpr std::size_t min_errors = 10;
   if (run.record.simulation || !run.record.plan.has_own_nodes()) return;
+  const auto is_read = [](const Operation& one) { return one.f == "read" || one.f == "dequeue"; };
+  const bool has_update = std::ranges::any_of(run.history.operations(), [&](const Operation& one) {
+    return !is_read(one) && one.outcome == Outcome::ok;
+  });
+  const bool lacks_updates = !has_update && !std::ranges::all_of(run.history.operations(), is_read);
   for (Verdict& verdict : run.judgement.verdicts) {
     const bool is_final = verdict.why.cause == UnknownCause::no_recovery;
-    if (verdict.validity != Validity::unknown || verdict.reasons.size() != 1 ||
-        (!is_final && verdict.why.cause != UnknownCause::nothing_shown)) {
+    // The run's headline may be any of several that follow from the failed updates.
+    const bool quotes_update = lacks_updates && !is_final && !run.record.environment_error &&
+                               (verdict.checker == checks::activity ||
+                                std::ranges::count(verdict.reasons, no_effect_seen) > 0);
+    if (verdict.validity != Validity::unknown || verdict.reasons.empty() ||
+        (!quotes_update && (verdict.reasons.size() != 1 ||
+                            (!is_final && verdict.why.cause != UnknownCause::nothing_shown)))) {
       continue;
     }
     std::map<std::pair<std::string, std::string>, std::size_t> counts;
     std::size_t all = 0;
     for (const Operation& one : run.history.operations()) {
-      if (is_final ? one.invoke_time < run.record.healed : one.f != "read" && one.f != "dequeue")
-        continue;
+      if (is_final ? one.invoke_time < run.record.healed : is_read(one) == quotes_update) continue;
       ++all;
       if (one.error && !transport_failure_of(*one.error)) ++counts[{one.f, *one.error}];
     }

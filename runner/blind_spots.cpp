@@ -72,14 +72,11 @@ std::string blind_spot_of_bank(JudgedRun& run) {
                                     printable(error_for_users(error))));
     return "";
   }
-  const bool has_declined = std::ranges::any_of(operations, [](const Operation& one) {
-    return is_declined_transfer(one.outcome, one.error);
-  });
-  return has_declined
+  return !may_have_ignored_transfers(run.history)
              ? "lost transfers were not checked: that needs a read before the first "
                "transfer, and one at the end"
-             : "lost transfers were not checked: none was clearly declined, so the bank may "
-               "acknowledge those that lack funds; have it decline them with status 409 "
+             : "lost transfers were not checked: none was clearly declined for lack of funds, so "
+               "the bank may acknowledge such transfers; have it decline them with status 402 "
                "or, in SQL, with RAISE or SIGNAL, or start it with more money";
 }
 

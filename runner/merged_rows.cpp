@@ -6,6 +6,8 @@
 #include <cmath>
 #include <map>
 #include <optional>
+#include <ranges>
+#include <set>
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
@@ -28,33 +30,27 @@ bool names_quantity(const std::string& path) {
                                       "units", "points", "credit"});
 }
 
-// Returns 0 for anything but a number.
-double quantity_in(const Value& value) {
-  if (value.kind() == Value::Kind::real) return value.as_real();
-  return value.is_integer() ? static_cast<double>(value.as_integer()) : 0;
+// Returns the size of a number, since a debit may be negative, and 0 for anything else.
+double quantity_in(const RowFields& row, const std::string& path) {
+  const auto field = row.find(path);
+  if (field == row.end()) return 0;
+  const Value& value = field->second;
+  if (value.kind() == Value::Kind::real) return std::abs(value.as_real());
+  return value.is_integer() ? std::abs(static_cast<double>(value.as_integer())) : 0;
 }
 
-bool is_multiple(const Value& value, const Value& unit) {
-  if (quantity_in(unit) == 0) return false;
-  const double factor = quantity_in(value) / quantity_in(unit);
-  return std::round(factor) >= 2 && std::abs(factor - std::round(factor)) < 1e-9;
-}
-
-// Returns the quantities that are the same in all of these rows.
-RowFields constant_quantities(const std::vector<const RowFields*>& rows) {
-  RowFields constant = *rows.front();
-  std::erase_if(constant, [&](const auto& field) {
-    const auto agrees = [&](const RowFields* row) {
-      const auto found = row->find(field.first);
-      return found != row->end() && found->second == field.second;
-    };
-    return !names_quantity(field.first) || !std::ranges::all_of(rows, agrees);
-  });
-  return constant;
+// Returns the field's values if every row has one and each is common. Those of a running total are
+// not.
+std::set<double> few_values_of(const std::vector<const RowFields*>& rows, const std::string& path) {
+  constexpr std::size_t min_rows_per_value = 10;
+  std::set<double> values;
+  for (const RowFields* row : rows) values.insert(quantity_in(*row, path));
+  if (values.contains(0) || values.size() * min_rows_per_value > rows.size()) values.clear();
+  return values;
 }
 
 std::optional<std::string> describe_merged_row(const History& history, const RowsByElement& rows) {
-  constexpr std::size_t min_single_requests = 10;
+  constexpr double max_chance = 1e-4;
   std::map<Value, int> attempts;
   for (const Operation& one : history.operations()) {
     if (one.f == "add" && rows.contains(one.input)) ++attempts[one.input];
@@ -63,18 +59,29 @@ std::optional<std::string> describe_merged_row(const History& history, const Row
   for (const auto& [element, count] : attempts) {
     if (count == 1) single.push_back(&rows.at(element).front());
   }
-  if (single.size() < min_single_requests) return std::nullopt;
-  for (const auto& [path, unit] : constant_quantities(single)) {
-    for (const auto& [element, count] : attempts) {
-      const RowFields& row = rows.at(element).front();
-      const auto field = row.find(path);
-      if (field == row.end() || !is_multiple(field->second, unit)) continue;
-      return fmt::format(
-          "request {} was sent {} times and has one row, but its `{}` is {}, and {} for every "
-          "request that was sent once; it took effect again, unless that field counts attempts. "
-          "If it does, have `client.read` leave it out",
-          element.to_string(), count, shown(path), field->second.to_string(), unit.to_string());
+  if (single.empty()) return std::nullopt;
+  const double share_of_repeated =
+      1 - static_cast<double>(single.size()) / static_cast<double>(attempts.size());
+  for (const std::string& path : std::views::keys(*single.front())) {
+    if (!names_quantity(path)) continue;
+    const std::set<double> usual = few_values_of(single, path);
+    if (usual.empty()) continue;
+    std::vector<Value> larger;  // only repeated requests can be
+    for (const Value& element : std::views::keys(attempts)) {
+      if (quantity_in(rows.at(element).front(), path) > *usual.rbegin()) larger.push_back(element);
     }
+    if (larger.empty()) continue;
+    const RowFields& example = rows.at(larger.front()).front();
+    const bool is_multiple =
+        usual.size() == 1 && std::abs(std::remainder(quantity_in(example, path), *usual.begin())) <
+                                 *usual.begin() * 1e-9;
+    if (!is_multiple && std::pow(share_of_repeated, larger.size()) > max_chance) continue;
+    return fmt::format(
+        "request {} was sent {} times and has one row, but its `{}` is {}, and at most {} for the "
+        "requests that were sent once; it took effect again, unless that field counts attempts. "
+        "If it does, have `client.read` leave it out",
+        larger.front().to_string(), attempts.at(larger.front()), shown(path),
+        example.at(path).to_string(), *usual.rbegin());
   }
   return std::nullopt;
 }

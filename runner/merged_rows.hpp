@@ -9,9 +9,8 @@
 
 namespace faultrig {
 
-// Makes a valid run of `exactly_once` unknown if a quantity or an amount is the same for all
-// requests that were sent once, and a multiple of that for one that was repeated. `last_list` has
-// the pages of the latest read.
+// Makes a valid run of `exactly_once` unknown if repeated requests have a larger quantity or amount
+// than all that were sent once. `last_list` has the pages of the latest read.
 void doubt_merged_rows(JudgedRun& run, const Options& client,
                        const std::vector<std::string>& last_list);
 

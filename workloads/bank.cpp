@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <map>
-#include <vector>
+#include <memory>
 
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/bank.hpp"
@@ -49,12 +49,12 @@ BankOptions read_bank_options(const Options& given) {
   bank.may_overdraw = options.boolean("may_overdraw");
   bank.is_one_way = options.boolean("one_way");
   bank.is_funded = options.boolean("funded");
-  if (bank.is_funded && bank.is_one_way) {
-    throw options.error("funded", "one-way transfers use up their sources' funds",
-                        "set only one of funded and one_way");
-  }
   bank.has_final_reads = read_final_reads(options);
   bank.checks_transfers = options.boolean("check_transfers");
+  if (bank.is_funded && (bank.is_one_way || !bank.checks_transfers || !bank.has_final_reads)) {
+    throw options.error("funded", "it does not go with the other options",
+                        "it needs check_transfers and final_reads, and excludes one_way");
+  }
   bank.within = options.milliseconds("within_ms");
   bank.read_weight = read_weight(options, "read");
   bank.transfer_weight = read_weight(options, "transfer");
@@ -79,32 +79,28 @@ OperationSpec draw(const BankOptions& bank, Random& random) {
                                   {"to", (from + step) % bank.accounts}})};
 }
 
-// No account's net payments exceed a third of the average balance. The rest is a margin for
-// transfers that take effect in another order than they are sent in.
-GeneratorPtr funded_load(const BankOptions& bank) {
-  using Allowances = std::vector<std::int64_t>;  // what each account may still pay
-  const std::int64_t allowance = std::max<std::int64_t>(1, bank.total / bank.accounts / 3);
-  return from_state(
-      Allowances(static_cast<std::size_t>(bank.accounts), allowance),
-      [bank](Allowances& allowances, const GeneratorContext& context) {
-        Random& random = *context.random;
-        if (draws_read(bank, random)) return std::optional(OperationSpec{"read"});
-        const auto left = [&](std::int64_t account) -> std::int64_t& {
-          return allowances[static_cast<std::size_t>(account)];
-        };
-        std::int64_t from = random.between(0, bank.accounts - 1);
-        while (left(from) == 0) from = (from + 1) % bank.accounts;
-        const std::int64_t to = (from + random.between(1, bank.accounts - 1)) % bank.accounts;
-        const std::int64_t amount = random.between(1, std::min(bank.max_transfer, left(from)));
-        left(from) -= amount;
-        left(to) += amount;
-        return std::optional(OperationSpec{
-            "transfer", Value::map({{"amount", amount}, {"from", from}, {"to", to}})});
-      });
+// A transfer leaves its source two thirds of the average balance. That is a margin for transfers
+// that take effect in another order than they were acknowledged in.
+GeneratorPtr funded_load(const BankOptions& bank, const std::shared_ptr<const Ledger>& ledger) {
+  const std::int64_t margin = bank.total / bank.accounts * 2 / 3;
+  return from_function([=](const GeneratorContext& context) -> std::optional<OperationSpec> {
+    Random& random = *context.random;
+    if (draws_read(bank, random)) return OperationSpec{"read"};
+    const std::int64_t first = random.between(0, bank.accounts - 1);
+    for (std::int64_t skipped = 0; skipped < bank.accounts; ++skipped) {
+      const std::int64_t from = (first + skipped) % bank.accounts;
+      const std::int64_t balance = ledger->min_balance(from);
+      if (balance <= margin) continue;
+      const std::int64_t to = (from + random.between(1, bank.accounts - 1)) % bank.accounts;
+      const std::int64_t amount = random.between(1, std::min(bank.max_transfer, balance - margin));
+      return OperationSpec{"transfer",
+                           Value::map({{"amount", amount}, {"from", from}, {"to", to}})};
+    }
+    return OperationSpec{"read"};
+  });
 }
 
 GeneratorPtr bank_load(const BankOptions& bank) {
-  if (bank.is_funded) return funded_load(bank);
   return from_function([bank](const GeneratorContext& context) -> std::optional<OperationSpec> {
     return draw(bank, *context.random);
   });
@@ -171,8 +167,8 @@ FinalPhase marked_final_reads(const WorkloadSettings& settings) {
 
 // The final reads wait until the balances have stopped changing, since a snapshot may be stale.
 void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
-                     Workload& workload) {
-  const auto ledger = std::make_shared<Ledger>();
+                     const std::shared_ptr<Ledger>& ledger, Workload& workload) {
+  const bool never_lacks_funds = bank.may_overdraw || bank.is_funded;
   workload.codec = std::make_unique<LedgerCodec>(std::move(workload.codec), ledger);
   workload.main =
       std::make_unique<OnEvent>(std::move(workload.main), note_unsent_transfers(ledger));
@@ -180,8 +176,8 @@ void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
   FinalPhase last = marked_final_reads(settings);
   last.max_lag = bank.within > Duration{} ? bank.within : max_snapshot_lag;
   last.waits_for_agreement = bank.within == Duration{};
-  last.is_behind = [ledger, may_overdraw = bank.may_overdraw](const LastAnswers& answers) {
-    const Ledger expected = may_overdraw || !ledger->may_have_ignored_some()
+  last.is_behind = [ledger, never_lacks_funds](const LastAnswers& answers) {
+    const Ledger expected = never_lacks_funds || !ledger->may_have_ignored_some()
                                 ? *ledger
                                 : ledger->with_funded_transfers();
     return expected.has_initial_balances() &&
@@ -194,7 +190,7 @@ void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
   };
   workload.final_wait = 3 * last.max_lag;  // as long as the nodes may go on changing
   set_final_value_reads(settings, std::move(last), workload);
-  workload.checkers.push_back(std::make_unique<TransfersChecker>(bank.may_overdraw));
+  workload.checkers.push_back(std::make_unique<TransfersChecker>(never_lacks_funds));
   workload.sieve = nullptr;
 }
 
@@ -228,7 +224,9 @@ WorkloadMaker read_bank_workload(const RunPlan& plan) {
     Workload workload;
     workload.model = "bank";
     workload.codec = std::make_unique<BankCodec>();
-    workload.main = main_phase(settings, bank_load(bank));
+    const auto ledger = std::make_shared<Ledger>();
+    workload.main =
+        main_phase(settings, bank.is_funded ? funded_load(bank, ledger) : bank_load(bank));
     // The check needs the first balances. A live run reads them while it checks the setup.
     if (bank.checks_transfers && is_simulated && settings.script.empty()) {
       workload.main =
@@ -242,7 +240,7 @@ WorkloadMaker read_bank_workload(const RunPlan& plan) {
     workload.sieve = bank_sieve();
     workload.checkers.push_back(std::make_unique<BankChecker>(rules_of(bank)));
     if (bank.checks_transfers && bank.has_final_reads) {
-      check_transfers(bank, settings, workload);
+      check_transfers(bank, settings, ledger, workload);
     } else if (settings.compares_final_values && bank.has_final_reads) {
       set_final_value_reads(settings, marked_final_reads(settings), workload);
     }

@@ -111,9 +111,7 @@ Keys store_workloads() {
              integer("max_transfer", 5, 1, max_money, "The largest amount to transfer."),
              boolean("may_overdraw", false, "Whether a balance may be negative."),
              boolean("one_way", false, "Whether all transfers go to the last account."),
-             boolean("funded", false,
-                     "Whether transfers are chosen so that accounts which begin with equal "
-                     "balances never lack funds."),
+             boolean("funded", false, "Whether to send only transfers that certainly have funds."),
              boolean("check_transfers", false,
                      "Whether to check that no transfer is lost or applied twice.")
                  .default_is("`true` for your own system"),

@@ -88,9 +88,8 @@ void Ledger::note_sent(const Value& transfer) {
   max_amount_ = std::max(max_amount_, amount);
   // Concurrent transfers may take effect in another order than they are noted in.
   constexpr Sum margin = 20;
-  const Sum first = initial_ ? initial_->integer_or(std::to_string(from), 0) : 0;
-  may_have_lacked_funds_ =
-      may_have_lacked_funds_ || first + (min_changes_[from] -= amount) < margin * max_amount_;
+  min_changes_[from] -= amount;
+  may_have_lacked_funds_ = may_have_lacked_funds_ || min_balance(from) < margin * max_amount_;
 }
 
 void Ledger::note_outcome(const Value& transfer, Outcome outcome,
@@ -110,6 +109,7 @@ void Ledger::note_outcome(const Value& transfer, Outcome outcome,
   };
   const bool had_funds = std::ranges::all_of(recent_reads_, shows_funds);
   if (outcome == Outcome::ok && !had_funds) flow.unfunded += amount;
+  if (outcome == Outcome::ok && had_funds) ++acknowledged_with_funds_;
   if (is_declined_transfer(outcome, error)) {
     has_declined_for_funds_ = has_declined_for_funds_ || names_lack_of_funds(error.value_or(""));
     ++other_declines_.count;
@@ -119,10 +119,19 @@ void Ledger::note_outcome(const Value& transfer, Outcome outcome,
   min_changes_[transfer.integer_or(outcome == Outcome::ok ? "to" : "from", 0)] += amount;
 }
 
+std::int64_t Ledger::min_balance(std::int64_t account) const {
+  const auto change = min_changes_.find(account);
+  const Sum balance = (initial_ ? initial_->integer_or(std::to_string(account), 0) : 0) +
+                      (change == min_changes_.end() ? 0 : change->second);
+  return static_cast<std::int64_t>(std::clamp<Sum>(balance, INT64_MIN, INT64_MAX));
+}
+
 bool Ledger::may_have_ignored_some() const {
   constexpr std::int64_t declines_per_stale_read = 10;
+  // Reads that rarely change, as from a cache, show funds for hardly any transfer.
+  const bool do_reads_show_funds = acknowledged_with_funds_ * 5 >= acknowledged_;
   const bool do_declines_follow_funds =
-      other_declines_.min_amount <= max_acknowledged_amount_ &&
+      do_reads_show_funds && other_declines_.min_amount <= max_acknowledged_amount_ &&
       other_declines_.with_funds * declines_per_stale_read <= other_declines_.count;
   return may_have_lacked_funds_ && !has_declined_for_funds_ && !do_declines_follow_funds;
 }
@@ -213,6 +222,17 @@ bool is_declined_transfer(Outcome outcome, const std::optional<std::string>& err
              "(1644)", "check constraint", "constraint `", "unsigned value"});
 }
 
+bool may_have_ignored_transfers(const History& history) {
+  Ledger ledger;
+  for (const Operation& one : history.operations()) {
+    if (one.f == "read" && one.outcome == Outcome::ok) ledger.note_read(one.output);
+    if (one.f != "transfer") continue;
+    ledger.note_sent(one.input);
+    ledger.note_outcome(one.input, one.outcome, one.error);
+  }
+  return ledger.may_have_ignored_some();
+}
+
 Verdict TransfersChecker::check(const History& history, const CheckBudget&) const {
   Verdict verdict;
   verdict.checker = name();
@@ -246,7 +266,7 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
   }
   if (!ledger.has_initial_balances() || final_reads.empty() || acknowledged == 0) return verdict;
 
-  const bool may_have_ignored = ledger.may_have_ignored_some() && !may_overdraw_;
+  const bool may_have_ignored = ledger.may_have_ignored_some() && !never_lacks_funds_;
   const Ledger expected = may_have_ignored ? ledger.with_funded_transfers() : ledger;
   std::set<Value> seen;
   for (const Operation* read : final_reads) {

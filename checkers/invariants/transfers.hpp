@@ -30,6 +30,8 @@ class Ledger {
                     const std::optional<std::string>& error = {});
 
   bool has_initial_balances() const { return initial_.has_value(); }
+  // Returns the least that the account holds once every acknowledged transfer has taken effect.
+  std::int64_t min_balance(std::int64_t account) const;
   // Returns whether the bank may have acknowledged and ignored transfers without funds, as some do.
   // That is ruled out if it has declined a transfer for lack of funds, or no source could have
   // fallen below 20 times the largest amount so far.
@@ -75,6 +77,7 @@ class Ledger {
   };
   std::array<RecentRead, 2> recent_reads_;
   std::int64_t snapshots_ = 0, acknowledged_ = 0;  // reads with new balances; transfers
+  std::int64_t acknowledged_with_funds_ = 0;       // for which the reads showed funds
   std::int64_t lowest_balance_ = INT64_MAX;        // of any read
   std::int64_t max_amount_ = 0, max_acknowledged_amount_ = 0;
   // Declines that do not name a lack of funds. A limit or a frozen account may be their reason.
@@ -87,18 +90,22 @@ class Ledger {
 // Returns whether the bank explicitly declined the transfer, for example for lack of funds.
 bool is_declined_transfer(Outcome outcome, const std::optional<std::string>& error);
 
+// Returns whether a transfer that was lost may look like one that was ignored for lack of funds.
+bool may_have_ignored_transfers(const History& history);
+
 // Checks the final balances against the transfers. A valid verdict without statistics means that
 // the history allowed no check.
 class TransfersChecker final : public Checker {
  public:
   static constexpr const char* verdict_name = "transfers";
 
-  explicit TransfersChecker(bool may_overdraw) : may_overdraw_(may_overdraw) {}
+  // `never_lacks_funds`: accounts may be overdrawn, or every transfer was chosen to have funds.
+  explicit TransfersChecker(bool never_lacks_funds) : never_lacks_funds_(never_lacks_funds) {}
   std::string name() const override { return verdict_name; }
   Verdict check(const History& history, const CheckBudget& budget) const override;
 
  private:
-  bool may_overdraw_;
+  bool never_lacks_funds_;
 };
 
 }  // namespace faultrig

@@ -81,6 +81,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
                              explain_by_oldest_version,
                              explain_by_silent_transfers,
                              explain_by_supposed_declines,
+                             explain_by_queued_transfers,
                              explain_by_refusals,
                              explain_by_error_codes,
                              explain_by_unusual_empty_reads,

@@ -398,6 +398,36 @@ std::string explain_by_refusals(const InvalidRun& run) {
   return explain_by_all_refusals(negatives, run);
 }
 
+std::string explain_by_queued_transfers(const InvalidRun& run) {
+  const RunPlan& plan = run.record().plan;
+  if (plan.workload != "bank" || !run.responses().contains("transfer") || run.is_violated("bank") ||
+      plan.workload_options.boolean("funded", false) ||
+      plan.workload_options.boolean("may_overdraw", false)) {
+    return "";
+  }
+  const auto is_queued = [](const SuccessResponse& response) {
+    const auto says_so = [](const auto& field) {
+      return field.second == Value("pending") || field.second == Value("processing") ||
+             (field.second == Value(true) &&
+              strings::contains_any(field.first, {"queued", "pending", "scheduled"}));
+    };
+    return promises_work(response) || std::ranges::any_of(response.fields, says_so) ||
+           strings::contains(response.text.substr(0, std::size("HTTP/1.1 202")), " 202");
+  };
+  const std::vector<SuccessResponse>& responses = run.responses().at("transfer");
+  if (!std::ranges::all_of(responses, is_queued)) return "";
+  // Without declines, the check allows for transfers that were skipped.
+  std::vector<Operation> operations = run.copy_of_operations();
+  for (Operation& one : operations) {
+    if (is_declined_transfer(one.outcome, one.error)) one.error = "abort";
+  }
+  if (run.recheck(operations) == Validity::invalid) return "";
+  return fmt::format(
+      "some transfers seem to be lost, but responses like `{}` only queue them, and a worker may "
+      "skip one whose funds are gone by then; to tell these apart, set `workload.funded = true`",
+      shown(responses.front().text));
+}
+
 std::string explain_by_supposed_declines(const InvalidRun& run) {
   if (run.record().plan.workload != "bank") return "";
   const std::vector<Operation> operations = run.copy_of_operations();

@@ -75,6 +75,9 @@ bool has_own_result(const InvalidRun& run, const std::string& f);
 // Returns advice if the anomaly disappears when some responses with a 2xx status, or some results
 // of a script, count as refusals, and otherwise "". See refusals.cpp.
 std::string explain_by_refusals(const InvalidRun& run);
+// Returns advice if a bank only queues its transfers, and the anomaly disappears when it may skip
+// those that lack funds later, and otherwise "".
+std::string explain_by_queued_transfers(const InvalidRun& run);
 // Returns advice if a bank's anomaly disappears when some responses with a 2xx status, whose text
 // was taken for a lack of funds, count as successes, and otherwise "".
 std::string explain_by_supposed_declines(const InvalidRun& run);

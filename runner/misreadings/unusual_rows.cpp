@@ -186,6 +186,7 @@ class RowProfile {
   // Returns a field in which the row is unlike most of the profile's rows, if there is one.
   std::optional<std::string> unusual_field(const RowFields& row) const {
     for (const auto& [trait, counts] : traits_) {
+      if (strings::lower_case(trait.path) == "status" && states_success(row)) continue;
       const auto group = counts.find(trait.of(row));
       if (group == counts.end() || is_rare(group->second)) return trait.path;
     }

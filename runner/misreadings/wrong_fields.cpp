@@ -155,10 +155,12 @@ std::string explain_by_other_field(const InvalidRun& run) {
       // Nothing shows which field is an ID, and any row has a unique one.
       const bool is_time_beside_id =
           f == "generate" && is_name_of_time(answer) && is_name_of_id(path);
-      const bool may_be_id =
-          (repeats > 2 * results.size() || is_time_beside_id) &&
-          (is_name_of_id(path) || is_name_of_time(answer) || is_name_of_place(answer)) &&
-          !is_name_of_id(answer);
+      const bool is_category = f == "generate" && results.size() <= 10 &&
+                               repeats > 5 * results.size() && !is_name_of_time(path);
+      const bool may_be_id = (repeats > 2 * results.size() || is_time_beside_id) &&
+                             (is_name_of_id(path) || is_name_of_time(answer) ||
+                              is_name_of_place(answer) || is_category) &&
+                             !is_name_of_id(answer);
       if (path == answer || (returns_id && !may_be_id)) continue;
       const std::vector<Operation> operations = reading_field(path, responses, run);
       if (operations.empty() || tried++ >= max_readings) continue;

@@ -29,6 +29,11 @@ std::string difference(const std::string& ordinary, const std::string& extra) {
   return found.empty() ? "" : found.at(0);
 }
 
+TEST(UnusualRows, two_paid_rows_are_a_duplicate_even_if_most_rows_have_another_status) {
+  const std::string paid = R"({"n":@,"status":"paid"})", open = R"({"n":@,"status":"open"})";
+  EXPECT_TRUE(find_unusual_rows({list_with(open, {paid, paid})}, "*.n").empty());
+}
+
 TEST(UnusualRows, any_mark_that_other_requests_lack_puts_a_duplicate_in_doubt) {
   const std::vector<std::array<std::string, 3>> marks = {
       {R"("deletedAt":null)", R"("deletedAt":"2027-01-09")", "deletedAt"},

@@ -125,25 +125,23 @@ TEST(BankWorkload, ACorrectBankIsValidAndEveryKindSucceeds) {
   }
 }
 
-TEST(BankWorkload, FundedTransfersSpendAtMostAThirdOfTheAverageBalance) {
+TEST(BankWorkload, FundedTransfersAreNeverDeclined) {
   RunPlan plan = bank_plan();
   plan.workload_options.set("funded", true);
+  EXPECT_THROW(make_workload(plan), UsageError);
+
+  plan.workload_options.set("check_transfers", true);
   Workload workload = make_workload(plan);
-  std::map<std::int64_t, std::int64_t> changes;
+  std::set<std::int64_t> sources;
   int transfers = 0;
   for (const Event& event : run_bank(plan, workload).events) {
-    if (event.type != EventType::invoke || event.f != "transfer") continue;
+    if (event.type == EventType::invoke || event.f != "transfer") continue;
+    ASSERT_EQ(event.type, EventType::ok);
     ++transfers;
-    const std::int64_t amount = event.value.integer_or("amount", 0);
-    ASSERT_GE(amount, 1);
-    ASSERT_GE(changes[event.value.integer_or("from", -1)] -= amount, -4);
-    changes[event.value.integer_or("to", -1)] += amount;
+    sources.insert(event.value.integer_or("from", -1));
   }
   EXPECT_GT(transfers, 1'000);
-  EXPECT_EQ(changes.size(), 8u);
-
-  plan.workload_options.set("one_way", true);
-  EXPECT_THROW(make_workload(plan), UsageError);
+  EXPECT_EQ(sources.size(), 8u) << "all the money began in account 0";
 }
 
 TEST(BankWorkload, ABankThatLosesMoneyIsInvalid) {

@@ -6,6 +6,13 @@ from json_http import serve
 balances, rows, lock = [12] * 4 + [13] * 4, [], threading.Lock()
 
 
+def work(source, target, amount):
+    with lock:
+        if balances[source] >= amount:
+            balances[source] -= amount
+            balances[target] += amount
+
+
 def route(method, path, body):
     with lock:
         if method == "GET":
@@ -17,8 +24,13 @@ def route(method, path, body):
         if "amount" not in body:
             balances[source] = balances[target] = None
             return 200, {}
+        if path == "/unverified":
+            return 409, "account not verified"
         if balances[source] < body["amount"]:
             return 422, "insufficient funds"
+        if path == "/queue":
+            threading.Timer(0.1, work, [source, target, body["amount"]]).start()
+            return 200, {"queued": True}
         balances[source] -= body["amount"]
         balances[target] += body["amount"]
         is_low = balances[source] < 3

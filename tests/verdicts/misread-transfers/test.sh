@@ -9,5 +9,11 @@ misnamed='client.transfer=POST /transfer {"from": {from}, "to": {to}, "sum": {am
 expect_exit 2 "${run[@]}" --duration 2s --set workload.within_ms=500 --set "$misnamed"
 expect_output 'holds .amount. in .client.transfer'
 
+body='{"from": {from}, "to": {to}, "amount": {amount}}'
+expect_exit 2 "${run[@]}" --duration 2s --set workload.within_ms=1000 --set "client.transfer=POST /queue $body"
+expect_output 'a worker may skip one whose funds are gone'
+expect_exit 2 "${run[@]}" --duration 1s --set workload.within_ms=500 --set "client.transfer=POST /unverified $body"
+expect_output 'account not verified'
+
 expect_exit 3 "${run[@]}" --workload set --set 'client.read=GET /rows' --duration 6s
 expect_output 'no such column'

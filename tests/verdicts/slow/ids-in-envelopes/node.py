@@ -26,6 +26,7 @@ def route(_method, path, _body):
         "/batches": {"ids": [2 * number, 2 * number + 1, 2 * number + 2]},
         "/base64": base64.b64encode(os.urandom(8)).decode(),
         "/busy": {"id": number + 1} if number % 20 < 19 else {"id": 0, "retry_after": 1},
+        "/desks": {"desk": number % 3, "ticket": number},
         "/quoted": {"id": number if number % 20 < 19 else str(number - 1)},
         "/tuple": ["n1", number // 15, number % 15],
         "/unique": {"data": {"invoiceNumber": number}, "requestId": number},

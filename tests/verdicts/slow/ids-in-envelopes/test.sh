@@ -25,3 +25,5 @@ expect_exit 2 "${run[@]}" --set 'client.generate=POST /candidates'
 expect_output 'responses have .*candidate_id'
 expect_exit 2 "${run[@]}" --set 'client.generate=POST /stamped' --set client.answer=timestamp
 expect_output 'seems to name the wrong field'
+expect_exit 2 "${run[@]}" --set 'client.generate=POST /desks' --set client.answer=desk
+expect_output 'seems to name the wrong field'
