@@ -33,6 +33,7 @@ constexpr std::string_view reply_bursts_kind = "with short bursts of lost replie
 constexpr std::string_view one_way_kind = "with lost replies to one-way transfers";
 constexpr std::string_view funded_kind = "whose transfers all have funds";
 constexpr std::string_view funded_kills_kind = "with the same kills and funded transfers";
+constexpr std::string_view funded_replies_kind = "with lost replies and funded transfers";
 constexpr std::string_view late_dequeues_kind = "that dequeues only after healing";
 
 constexpr const char* advice_on_waits =
@@ -94,6 +95,24 @@ bool shows_deleted_values(const History& history) {
   return stale_keys.size() >= min_keys;
 }
 
+// Lost replies between services make one repeat an update, but leave few outcomes unknown. Returns
+// nothing if the plan has no link faults.
+std::optional<RunPlan> with_lost_replies(RunPlan plan, const Value::List& links) {
+  const auto is_link_fault = [](const Options& step) {
+    return step.text("fault", "").starts_with("link-");
+  };
+  if (links.empty() || std::ranges::none_of(plan.fault_script, is_link_fault)) return std::nullopt;
+  plan.duration = std::min(plan.duration, short_control_length);
+  plan.keep_last = {};
+  plan.fault_script.clear();
+  Options& step = plan.fault_script.emplace_back("", "nemesis.script");
+  step.set("fault", "link-lost-reply");
+  step.set("links", links);
+  step.set("at_ms", plan.duration.count() / 4);
+  step.set("for_ms", plan.duration.count() * 3 / 4);
+  return plan;
+}
+
 // Replaces the plan's only fault by many short ones. A connection that hangs can hold a lock and
 // stall all others; here it is soon freed, and the clients wait for that.
 RunPlan in_short_bursts(RunPlan plan) {
@@ -137,16 +156,8 @@ std::vector<LossControl> loss_controls_for(const Trial& trial, const RunPlan& pl
   // A bug may begin only after a while.
   controls.front().plan.duration = std::min(plain.duration, max_length_without_faults);
 
-  // Lost replies between services make one repeat an update, but leave few outcomes unknown.
-  const auto is_link_fault = [](const Options& step) {
-    return step.text("fault", "").starts_with("link-");
-  };
-  if (!links.empty() && std::ranges::any_of(plain.fault_script, is_link_fault)) {
-    Options& step = plan.fault_script.emplace_back("", "nemesis.script");
-    step.set("fault", "link-lost-reply");
-    step.set("links", links);
-    step.set("at_ms", plan.duration.count() / 4);
-    step.set("for_ms", plan.duration.count() * 3 / 4);
+  if (const std::optional<RunPlan> lossy = with_lost_replies(plain, links)) {
+    plan = *lossy;
     controls.push_back({lost_replies_kind, plan});
     controls.push_back({reply_bursts_kind, in_short_bursts(plan)});
     if (plan.workload == "bank" && plan.workload_options.boolean("check_transfers", false)) {
@@ -217,12 +228,13 @@ bool MaskedLossControls::take_turn(const std::string& workload, std::string_view
 
 ControlResult MaskedLossControls::check(const Trial& trial, const RunPlan& plain,
                                         const Value::List& links, const MakeControlRun& make) {
-  ControlResult result = check_funded_transfers(trial, plain, make);
+  ControlResult result = check_funded_transfers(trial, plain, links, make);
   if (result.reason.empty()) result = check_deleted_values(trial, plain, make);
   return result.reason.empty() ? check_unknown_outcomes(trial, plain, links, make) : result;
 }
 
 ControlResult MaskedLossControls::check_funded_transfers(const Trial& trial, RunPlan plan,
+                                                         const Value::List& links,
                                                          const MakeControlRun& make) {
   Options& options = plan.workload_options;
   if (plan.workload != "bank" || trial.result.validity != Validity::valid ||
@@ -245,6 +257,12 @@ ControlResult MaskedLossControls::check_funded_transfers(const Trial& trial, Run
     calm.duration = std::min(plan.duration, max_length_without_faults);
     calm.fault_script.clear();
     ControlResult result = funded_result(trial, make(std::move(calm), funded_kind), funded_kind);
+    if (!result.reason.empty()) return result;
+  }
+  if (const std::optional<RunPlan> lossy = with_lost_replies(plan, links);
+      lossy && take_turn(plan.workload, funded_replies_kind, 1)) {
+    ControlResult result = funded_result(trial, make(in_short_bursts(*lossy), funded_replies_kind),
+                                         funded_replies_kind);
     if (!result.reason.empty()) return result;
   }
   // Other faults would mostly add unknown outcomes.

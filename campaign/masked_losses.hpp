@@ -25,7 +25,7 @@ class MaskedLossControls {
 
  private:
   // Makes control runs in which every transfer has funds, if the bank may have ignored others.
-  ControlResult check_funded_transfers(const Trial& trial, RunPlan plan,
+  ControlResult check_funded_transfers(const Trial& trial, RunPlan plan, const Value::List& links,
                                        const MakeControlRun& make);
   // Makes a control run without faults, if deleted values were read and nodes were restarted.
   ControlResult check_deleted_values(const Trial& trial, RunPlan plan, const MakeControlRun& make);

@@ -82,9 +82,10 @@ std::string describe_jump_at_restart(const JudgedRun& run) {
     if (!has_restart && !has_fault) return "";
     if (!has_restart || !jump.empty()) continue;
     jump = fmt::format(
-        "a restart seems to have lost or repeated transfers: account {} had {} at {} and {} at {}, "
+        "{} to have lost or repeated transfers: account {} had {} at {} and {} at {}, "
         "which the transfers in between do not explain",
-        printable(account), before->output.integer_or(account, 0), seconds(before->invoke_time),
+        has_fault ? "faults seem" : "a restart seems", printable(account),
+        before->output.integer_or(account, 0), seconds(before->invoke_time),
         read.output.integer_or(account, 0), seconds(read.invoke_time));
   }
   return explained_changes >= min_explained_changes ? jump : "";

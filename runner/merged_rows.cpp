@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <map>
 #include <optional>
@@ -35,6 +36,12 @@ double quantity_in(const RowFields& row, const std::string& path) {
   const auto field = row.find(path);
   if (field == row.end()) return 0;
   const Value& value = field->second;
+  if (value.is_string()) {  // as from a decimal column
+    const std::string& text = value.as_string();
+    double number = 0;
+    const char* const end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
+    return end == text.data() + text.size() && std::isfinite(number) ? std::abs(number) : 0;
+  }
   if (value.kind() == Value::Kind::real) return std::abs(value.as_real());
   return value.is_integer() ? std::abs(static_cast<double>(value.as_integer())) : 0;
 }

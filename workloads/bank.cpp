@@ -52,7 +52,7 @@ BankOptions read_bank_options(const Options& given) {
   bank.has_final_reads = read_final_reads(options);
   bank.checks_transfers = options.boolean("check_transfers");
   if (bank.is_funded && (bank.is_one_way || !bank.checks_transfers || !bank.has_final_reads)) {
-    throw options.error("funded", "it does not go with the other options",
+    throw options.error("funded", "`funded` does not go with the other options",
                         "it needs check_transfers and final_reads, and excludes one_way");
   }
   bank.within = options.milliseconds("within_ms");
@@ -85,6 +85,7 @@ GeneratorPtr funded_load(const BankOptions& bank, const std::shared_ptr<const Le
   const std::int64_t margin = bank.total / bank.accounts * 2 / 3;
   return from_function([=](const GeneratorContext& context) -> std::optional<OperationSpec> {
     Random& random = *context.random;
+    if (ledger->has_lost_track()) return draw(bank, random);
     if (draws_read(bank, random)) return OperationSpec{"read"};
     const std::int64_t first = random.between(0, bank.accounts - 1);
     for (std::int64_t skipped = 0; skipped < bank.accounts; ++skipped) {
@@ -129,7 +130,8 @@ class LedgerCodec final : public ForwardingCodec {
   Completion reply(const Invocation& invocation, const Value& body) const override {
     Completion completion = ForwardingCodec::reply(invocation, body);
     if (invocation.f == "transfer") {
-      ledger_->note_outcome(invocation.value, completion.outcome, completion.error);
+      if (completion.outcome != Outcome::info)
+        ledger_->note_outcome(invocation.value, completion.outcome, completion.error);
     } else if (completion.outcome == Outcome::ok) {
       Value::Map balances = completion.value.as_map();
       for (auto& [account, balance] : balances) balance = as_amount_if_possible(balance);
@@ -142,12 +144,15 @@ class LedgerCodec final : public ForwardingCodec {
   std::shared_ptr<Ledger> ledger_;
 };
 
-// Tells the ledger of the transfers that could not be sent, for which a codec sees no response.
-OnEvent::Listener note_unsent_transfers(std::shared_ptr<Ledger> ledger) {
+// Tells the ledger of the transfers that could not be sent or have an unknown outcome, since a
+// codec may see no response to them.
+OnEvent::Listener note_unanswered_transfers(std::shared_ptr<Ledger> ledger) {
   return [ledger = std::move(ledger),
           last_inputs = std::map<WorkerId, Value>()](const GeneratorEvent& happened) mutable {
     const Event& event = happened.event;
     if (event.type == EventType::invoke) last_inputs[happened.worker] = event.value;
+    if (event.f == "transfer" && event.type == EventType::info)
+      ledger->note_outcome(last_inputs[happened.worker], Outcome::info);
     if (event.f == "transfer" && event.type == EventType::fail &&
         transport_failure_of(event.error.value_or(""))) {
       ledger->note_outcome(last_inputs[happened.worker], Outcome::fail);
@@ -168,15 +173,16 @@ FinalPhase marked_final_reads(const WorkloadSettings& settings) {
 // The final reads wait until the balances have stopped changing, since a snapshot may be stale.
 void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
                      const std::shared_ptr<Ledger>& ledger, Workload& workload) {
-  const bool never_lacks_funds = bank.may_overdraw || bank.is_funded;
   workload.codec = std::make_unique<LedgerCodec>(std::move(workload.codec), ledger);
   workload.main =
-      std::make_unique<OnEvent>(std::move(workload.main), note_unsent_transfers(ledger));
+      std::make_unique<OnEvent>(std::move(workload.main), note_unanswered_transfers(ledger));
   workload.probe = probe_with({"read"});
   FinalPhase last = marked_final_reads(settings);
   last.max_lag = bank.within > Duration{} ? bank.within : max_snapshot_lag;
   last.waits_for_agreement = bank.within == Duration{};
-  last.is_behind = [ledger, never_lacks_funds](const LastAnswers& answers) {
+  last.is_behind = [ledger, bank](const LastAnswers& answers) {
+    const bool never_lacks_funds =
+        bank.may_overdraw || (bank.is_funded && !ledger->has_lost_track());
     const Ledger expected = never_lacks_funds || !ledger->may_have_ignored_some()
                                 ? *ledger
                                 : ledger->with_funded_transfers();
@@ -190,7 +196,8 @@ void check_transfers(const BankOptions& bank, const WorkloadSettings& settings,
   };
   workload.final_wait = 3 * last.max_lag;  // as long as the nodes may go on changing
   set_final_value_reads(settings, std::move(last), workload);
-  workload.checkers.push_back(std::make_unique<TransfersChecker>(never_lacks_funds));
+  workload.checkers.push_back(
+      std::make_unique<TransfersChecker>(bank.may_overdraw, bank.is_funded));
   workload.sieve = nullptr;
 }
 

@@ -94,9 +94,12 @@ void Ledger::note_sent(const Value& transfer) {
 
 void Ledger::note_outcome(const Value& transfer, Outcome outcome,
                           const std::optional<std::string>& error) {
-  if (outcome == Outcome::info) return;
-  Flow& flow = flow_of(transfer);
   const std::int64_t amount = transfer.integer_or("amount", 0);
+  if (outcome == Outcome::info) {
+    unknown_amount_ += amount;
+    return;
+  }
+  Flow& flow = flow_of(transfer);
   flow.possible -= amount;
   if (outcome == Outcome::ok) {
     flow.certain += amount;
@@ -124,6 +127,14 @@ std::int64_t Ledger::min_balance(std::int64_t account) const {
   const Sum balance = (initial_ ? initial_->integer_or(std::to_string(account), 0) : 0) +
                       (change == min_changes_.end() ? 0 : change->second);
   return static_cast<std::int64_t>(std::clamp<Sum>(balance, INT64_MIN, INT64_MAX));
+}
+
+bool Ledger::has_lost_track() const {
+  if (!initial_) return false;
+  Sum total = 0;
+  for (const auto& [account, balance] : initial_->as_map())
+    total += balance.is_integer() ? balance.as_integer() : 0;
+  return 4 * unknown_amount_ >= total;
 }
 
 bool Ledger::may_have_ignored_some() const {
@@ -266,7 +277,8 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
   }
   if (!ledger.has_initial_balances() || final_reads.empty() || acknowledged == 0) return verdict;
 
-  const bool may_have_ignored = ledger.may_have_ignored_some() && !never_lacks_funds_;
+  const bool may_have_ignored =
+      ledger.may_have_ignored_some() && !may_overdraw_ && (!is_funded_ || ledger.has_lost_track());
   const Ledger expected = may_have_ignored ? ledger.with_funded_transfers() : ledger;
   std::set<Value> seen;
   for (const Operation* read : final_reads) {

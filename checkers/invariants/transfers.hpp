@@ -32,6 +32,9 @@ class Ledger {
   bool has_initial_balances() const { return initial_.has_value(); }
   // Returns the least that the account holds once every acknowledged transfer has taken effect.
   std::int64_t min_balance(std::int64_t account) const;
+  // Returns whether transfers with unknown outcomes add up to a quarter of all money. Too little is
+  // then certain to choose transfers that have funds.
+  bool has_lost_track() const;
   // Returns whether the bank may have acknowledged and ignored transfers without funds, as some do.
   // That is ruled out if it has declined a transfer for lack of funds, or no source could have
   // fallen below 20 times the largest amount so far.
@@ -71,6 +74,7 @@ class Ledger {
   std::optional<Value> initial_;
   std::map<std::pair<std::int64_t, std::int64_t>, Flow> flows_;  // by source and destination
   std::map<std::int64_t, Sum> min_changes_;                      // by account
+  Sum unknown_amount_ = 0;
   struct RecentRead {
     Value balances;
     std::map<std::int64_t, Sum> debits = {};  // sent since then, by account
@@ -99,13 +103,14 @@ class TransfersChecker final : public Checker {
  public:
   static constexpr const char* verdict_name = "transfers";
 
-  // `never_lacks_funds`: accounts may be overdrawn, or every transfer was chosen to have funds.
-  explicit TransfersChecker(bool never_lacks_funds) : never_lacks_funds_(never_lacks_funds) {}
+  // `is_funded`: clients sent only transfers with funds, as long as a ledger could tell.
+  explicit TransfersChecker(bool may_overdraw, bool is_funded = false)
+      : may_overdraw_(may_overdraw), is_funded_(is_funded) {}
   std::string name() const override { return verdict_name; }
   Verdict check(const History& history, const CheckBudget& budget) const override;
 
  private:
-  bool never_lacks_funds_;
+  bool may_overdraw_, is_funded_;
 };
 
 }  // namespace faultrig

@@ -401,7 +401,6 @@ std::string explain_by_refusals(const InvalidRun& run) {
 std::string explain_by_queued_transfers(const InvalidRun& run) {
   const RunPlan& plan = run.record().plan;
   if (plan.workload != "bank" || !run.responses().contains("transfer") || run.is_violated("bank") ||
-      plan.workload_options.boolean("funded", false) ||
       plan.workload_options.boolean("may_overdraw", false)) {
     return "";
   }
@@ -424,7 +423,8 @@ std::string explain_by_queued_transfers(const InvalidRun& run) {
   if (run.recheck(operations) == Validity::invalid) return "";
   return fmt::format(
       "some transfers seem to be lost, but responses like `{}` only queue them, and a worker may "
-      "skip one whose funds are gone by then; to tell these apart, set `workload.funded = true`",
+      "skip one whose funds are gone by then; to tell these apart, set `workload.funded = true`, "
+      "and use faults that leave few outcomes unknown",
       shown(responses.front().text));
 }
 

@@ -148,6 +148,7 @@ std::string explain_by_silent_transfers(const InvalidRun& run) {
     return is_declined_transfer(one.outcome, one.error);
   };
   if (run.record().plan.workload != "bank" || run.is_violated("bank") ||
+      run.record().plan.workload_options.boolean("funded", false) ||
       !has_own_result(run, "transfer") || std::ranges::any_of(operations, is_declined)) {
     return "";
   }

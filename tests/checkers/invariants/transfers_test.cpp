@@ -241,5 +241,23 @@ TEST(Transfers, a_correct_bank_is_valid_whatever_its_unknown_transfers_did) {
   }
 }
 
+TEST(Ledger, knows_the_least_balance_until_a_quarter_of_the_money_is_in_doubt) {
+  Ledger ledger;
+  ledger.note_read(Value::map({{"0", 12}, {"1", 8}}));
+  const auto send = [&](std::int64_t amount, Outcome outcome) {
+    const Value transfer = Value::map({{"amount", amount}, {"from", 0}, {"to", 1}});
+    ledger.note_sent(transfer);
+    ledger.note_outcome(transfer, outcome);
+  };
+  send(1, Outcome::ok);
+  send(2, Outcome::fail);
+  send(4, Outcome::info);
+  EXPECT_EQ(ledger.min_balance(0), 7);
+  EXPECT_EQ(ledger.min_balance(1), 9);
+  EXPECT_FALSE(ledger.has_lost_track());
+  send(1, Outcome::info);
+  EXPECT_TRUE(ledger.has_lost_track());
+}
+
 }  // namespace
 }  // namespace faultrig

@@ -11,6 +11,7 @@ mode, lock, requests = sys.argv[1], threading.Lock(), collections.Counter()
 def row(number, attempts):
     return {
         "adds-up": {"n": number, "quantity": attempts},
+        "charges-again": {"n": number, "amount": f"{9.99 * attempts:.2f}"},
         "varies": {"n": number, "quantity": number % 3 + 1},
         "varies-and-adds-up": {"n": number, "quantity": (number % 3 + 1) * attempts},
         "counts-attempts": {"n": number, "quantity": 1, "attempt_count": attempts},
