@@ -140,9 +140,9 @@ bool Ledger::has_lost_track() const {
 bool Ledger::may_have_ignored_some() const {
   constexpr std::int64_t declines_per_stale_read = 10;
   // Reads that rarely change, as from a cache, show funds for hardly any transfer.
-  const bool do_reads_show_funds = acknowledged_with_funds_ * 5 >= acknowledged_;
+  const bool are_reads_stale = acknowledged_ >= 20 && acknowledged_with_funds_ * 5 < acknowledged_;
   const bool do_declines_follow_funds =
-      do_reads_show_funds && other_declines_.min_amount <= max_acknowledged_amount_ &&
+      !are_reads_stale && other_declines_.min_amount <= max_acknowledged_amount_ &&
       other_declines_.with_funds * declines_per_stale_read <= other_declines_.count;
   return may_have_lacked_funds_ && !has_declined_for_funds_ && !do_declines_follow_funds;
 }
