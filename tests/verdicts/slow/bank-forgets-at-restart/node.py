@@ -1,9 +1,9 @@
 """A bank that declines with status 200. The mode may contain "forgets", "stale" and "tells"."""
-import collections
 import json
 import pathlib
 import sys
 import threading
+import time
 
 from json_http import serve
 
@@ -12,19 +12,20 @@ stored, draft = pathlib.Path(sys.argv[2], "balances"), pathlib.Path(sys.argv[2],
 balances = [12] * 4 + [13] * 4
 if stored.exists() and "forgets" not in mode:
     balances = json.loads(stored.read_text())
-snapshots = collections.deque(maxlen=10 if "stale" in mode else 1)
+snapshots, lag = [(0.0, list(balances))], 0.5 if "stale" in mode else 0
 
 
 def route(method, path, _):
     with lock:
         if method == "GET":
-            snapshots.append(list(balances))
-            return 200, snapshots[0]
+            horizon = time.monotonic() - lag
+            return 200, next(shown for at, shown in reversed(snapshots) if at <= horizon)
         source, target, amount = map(int, path.split("/")[1:])
         if balances[source] < amount:
             return 200, {"approved": False, "reason": "NSF"} if "tells" in mode else {}
         balances[source] -= amount
         balances[target] += amount
+        snapshots.append((time.monotonic(), list(balances)))
         draft.write_text(json.dumps(balances))
         draft.replace(stored)
         return 200, {}
