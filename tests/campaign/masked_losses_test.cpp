@@ -91,8 +91,8 @@ TEST(MaskedLossControls, short_bursts_follow_if_lost_replies_leave_outcomes_unkn
   EXPECT_EQ(faults_of_controls(0), (std::vector<std::size_t>{0, 1}));
   EXPECT_EQ(faults_of_controls(40), (std::vector<std::size_t>{0, 1, 24}));
   plain.workload_options.set("check_transfers", true);
-  // Transfers that the run could not check get one more control run without faults.
-  EXPECT_EQ(faults_of_controls(0), (std::vector<std::size_t>{0, 0, 1}));
+  // Transfers that the run could not check get funded control runs first.
+  EXPECT_EQ(faults_of_controls(0), (std::vector<std::size_t>{0, 24, 0, 1}));
   trial.result.verdicts.emplace_back().checker = "transfers";
   EXPECT_EQ(faults_of_controls(0), (std::vector<std::size_t>{0, 1}));
   EXPECT_EQ(faults_of_controls(40), (std::vector<std::size_t>{0, 1, 24, 24}));
